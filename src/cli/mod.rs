@@ -37,9 +37,11 @@ pub(crate) mod user;
 pub(crate) mod witness;
 
 pub(crate) mod files;
+mod hold;
 mod import;
 pub(crate) mod jobs;
 pub(crate) mod logs;
+mod retention;
 pub(crate) mod support;
 pub(crate) mod update;
 
@@ -123,6 +125,10 @@ pub enum Command {
     Audit(audit::AuditArgs),
     /// Export chat history as a signed archive, or verify one
     Export(export::ExportArgs),
+    /// Set how long messages are kept, and remove them from disk
+    Retention(retention::RetentionArgs),
+    /// Place and release legal holds, and open e-discovery exports
+    Hold(hold::HoldArgs),
     /// Verify or print the operation log
     Log(log::LogArgs),
     /// Manage backups: targets, schedules, runs, verification, pruning, keys
@@ -188,6 +194,8 @@ pub fn run() -> ExitCode {
         Command::User(args) => user::run(&cli.global, &args, &output),
         Command::Audit(args) => audit::run(&cli.global, &args, &output),
         Command::Export(args) => export::run(&cli.global, &args, &output),
+        Command::Retention(args) => retention::run(&cli.global, &args, &output),
+        Command::Hold(args) => hold::run(&cli.global, &args, &output),
         Command::Log(args) => log::run(&cli.global, &args, &output),
         Command::Backup(args) => backup::run(&cli.global, &args, &output),
         Command::Restore(args) => restore::run(&cli.global, &args, &output),

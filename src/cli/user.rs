@@ -194,6 +194,12 @@ fn set(body: &mut Value, key: &str, value: Option<String>) {
 
 /// `/admin/v1/users/{name}/{action}`; the name is escaped so that it stays one segment.
 fn user_path(name: &str, action: &str) -> String {
+    let escaped = path_segment(name);
+    format!("{USERS_PATH}/{escaped}/{action}")
+}
+
+/// A text as one segment of a path.
+pub(super) fn path_segment(name: &str) -> String {
     let mut escaped = String::new();
     for byte in name.bytes() {
         match byte {
@@ -201,7 +207,7 @@ fn user_path(name: &str, action: &str) -> String {
             _ => escaped.push_str(&format!("%{byte:02X}")),
         }
     }
-    format!("{USERS_PATH}/{escaped}/{action}")
+    escaped
 }
 
 /// Never from the arguments: those stand in the shell's history and in the list of processes.

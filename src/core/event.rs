@@ -129,6 +129,9 @@ pub struct Channel {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub importing: bool,
+    /// The lowest `seq`; everything below it has expired. Absent: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_seq: Option<u64>,
 }
 
 impl Channel {
@@ -157,6 +160,7 @@ impl Channel {
             slow_seconds: 0,
             desk_id: None,
             importing: false,
+            first_seq: None,
         }
     }
 }
@@ -260,6 +264,9 @@ pub struct Thread {
     /// Who answered last, the latest first: up to 5.
     #[schema(value_type = Vec<String>)]
     pub people: Vec<UserId>,
+    /// The lowest `seq`; everything below it has expired. Absent: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_seq: Option<u64>,
     /// The numbers of deleted replies among the newest 100. Absent: none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
@@ -660,6 +667,29 @@ pub enum Event {
         #[serde(skip)]
         user: UserId,
     },
+    /// Messages of a conversation and its threads have expired. Clients discard their copies and load what they show again.
+    #[serde(rename = "messages.expired")]
+    MessagesExpired {
+        /// The conversation.
+        #[schema(value_type = String)]
+        channel_id: ChannelId,
+        /// Its lowest `seq` now.
+        first_seq: u64,
+        /// Only messages from before this time have expired, in Unix milliseconds.
+        before_ms: u64,
+    },
+    /// One message has expired. Only the node hears of it.
+    #[serde(skip)]
+    MessagePurged {
+        /// Its channel.
+        channel: ChannelId,
+        /// Its channel or thread.
+        stream: ChannelId,
+        /// Its place there.
+        seq: u64,
+        /// Its ID.
+        id: u64,
+    },
     /// A profile changed; the node updates its staff directory.
     #[serde(skip)]
     CardUpdated {
@@ -705,6 +735,7 @@ impl Event {
             Self::MessagePinned { channel_id, .. }
             | Self::ReplyPinned { root: Root { channel_id, .. }, .. }
             | Self::RepliesUpdated { channel_id, .. }
+            | Self::MessagesExpired { channel_id, .. }
             | Self::WebhookUpdated { channel_id, .. } => Audience::Channel(*channel_id),
             Self::ChannelCreated { user, .. }
             | Self::MembershipUpdated { user, .. }
@@ -730,7 +761,10 @@ impl Event {
             | Self::StatusUpdated { .. }
             | Self::ChatRulesUpdated { .. } => Audience::Everyone,
             Self::ModerationChanged { audience } | Self::CaseUpdated { audience, .. } => *audience,
-            Self::CardUpdated { .. } | Self::MessageImported { .. } | Self::SessionEnded { .. } => Audience::Node,
+            Self::CardUpdated { .. }
+            | Self::MessageImported { .. }
+            | Self::MessagePurged { .. }
+            | Self::SessionEnded { .. } => Audience::Node,
         }
     }
 }

@@ -14,6 +14,7 @@ pub mod cluster;
 pub mod command;
 pub mod compliance;
 pub mod entry;
+pub mod erasure;
 pub mod event;
 pub mod failover;
 pub mod feed;
@@ -26,6 +27,7 @@ pub mod merge;
 pub mod pair;
 pub mod records;
 pub mod refusal;
+pub mod retention;
 pub mod rows;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;

@@ -273,6 +273,28 @@ pub const APPROVAL_REASON_CHARS_MAX: usize = 500;
 pub const APPROVALS_LISTED_MAX: usize = 200;
 /// One admin's requests whose deadline has not passed, so that nobody pushes the others out of the list.
 pub const APPROVALS_PER_ADMIN_MAX: usize = 20;
+/// One day.
+pub const DAY_MS: u64 = 24 * 3_600_000;
+/// The longest retention period: a hundred years.
+pub const RETENTION_DAYS_MAX: u32 = 36_525;
+/// The time to notice a mistake: before a shorter period starts, and before evidence that is no longer covered is discarded.
+pub const RETENTION_NOTICE_DAYS: u32 = 7;
+/// The clock may advance this much between two checks before expiry pauses.
+pub const CLOCK_JUMP_DAYS_MAX: u64 = 2;
+/// The time of a floor is a multiple of this.
+pub const EXPIRY_STEP_MS: u64 = 3_600_000;
+/// Messages that one command purges, so that sends wait a few milliseconds at most.
+pub const PURGE_ROWS_MAX: usize = 500;
+/// Other rows that one command removes. Each can be a whole thread.
+pub const PURGE_SWEEP_ROWS: usize = 100;
+/// Active holds. Each edit and deletion is checked against all of them.
+pub const HOLDS_MAX: usize = 200;
+/// The channels and people of one hold together.
+pub const HOLD_SUBJECTS_MAX: usize = 1_000;
+/// Characters of a hold's name.
+pub const HOLD_NAME_CHARS_MAX: usize = 100;
+/// One command's part of the list of holds and floors; well below the limit of a log record.
+pub const MANIFEST_COMMAND_BYTES: usize = 64 * 1_024;
 /// Open questions that are read in one scan; many more than may wait for the model.
 pub const QUESTIONS_AT_ONCE: usize = 1_000;
 /// An away reply answers each sender once a day.

@@ -104,7 +104,10 @@ impl Machine {
         if matches!(command, Command::Site(_)) {
             history::silence_received(ctx)?;
         }
-        if matches!(command, Command::Site(_)) || site.is_some() && matches!(command, Command::Salvage(_)) {
+        if matches!(command, Command::Site(_))
+            || site.is_some() && matches!(command, Command::Salvage(_))
+            || matches!(command, Command::Retention(step) if !step.is_exported())
+        {
             return Ok(reply);
         }
         crate::assistants::cases::release_former_staff(ctx)?;
@@ -136,6 +139,7 @@ impl Machine {
             events: Vec::with_capacity(1),
         };
         let ruled = self.run(&mut ctx, command, view);
+        let ruled = ruled.and_then(|reply| crate::retention::follow(&mut ctx, view, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
         let ruled =
@@ -243,6 +247,7 @@ impl Machine {
             Command::NoteAudit(c) => audit_log::note(ctx, c),
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
             Command::Compliance(c) => crate::compliance::run(ctx, c),
+            Command::Retention(c) => crate::retention::run(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
             Command::UpdateCluster(c) => cluster::update(ctx, c),
             Command::App(c) => crate::chat::apps::run(ctx, c),
@@ -345,7 +350,11 @@ pub fn check(view: &dyn View, envelope: &Envelope, now_ms: u64) -> Result<(), Ru
             }
         }
         Some(Command::MarkRead(_)) => Ok(()),
-        Some(Command::Salvage(_) | Command::Site(_) | Command::Feed(_)) if actor.is_system() => Ok(()),
+        Some(Command::Salvage(_) | Command::Site(_) | Command::Feed(_) | Command::Retention(_))
+            if actor.is_system() =>
+        {
+            Ok(())
+        }
         Some(command) => {
             let changes = Changes::new(view);
             let mut ctx = Context {

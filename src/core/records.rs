@@ -15,10 +15,12 @@ use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, Ke
 use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::compliance::row::{Approval, ExportKey};
+use super::erasure::row::Erased;
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::indexes::row::{IndexPage, IndexProgress};
 use super::keys::{KeyBytes, LookupHash, Part};
+use super::retention::row::{Eviction, Floor, Hold, HoldNote, Policy, Preserved, RetentionState, Trimmed};
 use super::rows::{Addition, App, AppKey, AppRecord, Cluster, ClusterLayout, PlanContent, Rollout, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
 use super::rows::{
@@ -576,6 +578,8 @@ records! {
     195 OwnDepartment(user: UserId) => Reference, Small, "own_departments", since 5;
     /// Counts the changes of user groups and membership rules.
     196 GroupsRevision => Reference, Small, "groups_revision", since 5;
+    /// A person has been erased.
+    197 Erased(user: UserId) => Erased = 1, Small, "erased_users", since 5;
     /// How far the indexes are built; absent: there are none.
     200 IndexProgress => IndexProgress = 1, Small, "index_progress", since 5;
     /// A channel's threads with their roots' `seq`, by the arrival of the latest reply.
@@ -614,6 +618,30 @@ records! {
     220 Approval(id: u64) => Approval = 1, Long, "approvals", since 5;
     /// The key that signs exports.
     221 ExportKey => ExportKey = 1, Small, "export_key", since 5;
+    /// The retention policy of a target.
+    222 Policy(target: u64) => Policy = 1, Long, "retention_policies", since 5;
+    /// A legal hold.
+    223 Hold(id: u64) => Hold = 1, Long, "holds", since 5;
+    /// Its name and reason.
+    224 HoldNote(id: u64) => HoldNote = 1, Long, "hold_notes", since 5;
+    /// When it last changed at this site, in Unix milliseconds.
+    225 HoldSeen(id: u64) => Reference, Small, "holds_seen", since 5;
+    /// When a held person left a conversation, in Unix milliseconds.
+    226 HeldMember(channel: ChannelId, user: UserId) => Reference, Small, "held_members", since 5;
+    /// Evidence that has left the chat.
+    227 Preserved(channel: ChannelId, slot: u64) => Preserved = 1, Long, "preserved", since 5;
+    /// Which messages of a channel have expired.
+    228 Floor(channel: ChannelId) => Floor = 1, Long, "floors", since 5;
+    /// The log index from which a channel or user waits for a purge.
+    229 PurgeDue(scope: u64) => Reference, Small, "purges_due", since 5;
+    /// How much of a channel or thread has been removed.
+    230 Trimmed(stream: ChannelId) => Trimmed = 1, Small, "trimmed_streams", since 5;
+    /// This site's state of retention.
+    231 RetentionState => RetentionState = 1, Small, "retention_state", since 5;
+    /// When something was last purged or erased, in Unix milliseconds.
+    232 LastRemoval => Reference, Small, "last_removal", since 5;
+    /// A scope that this site stores outside its zone.
+    233 Eviction(scope: u64) => Eviction = 1, Small, "evictions", since 5;
     /// The slot of a copy of a site's audit record, by time.
     235 AuditCopy(site: u64, number: u64) => Reference, Small, "audit_copies", since 5;
     /// The log index at which a branch lost a scope. A trusted site removes it once the branch has confirmed that.

@@ -279,6 +279,18 @@ refusal_codes! {
     ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester.";
     /// One admin has made too many requests.
     TooManyApprovals = "too_many_approvals", 429, "You have made too many approval requests in the last three days.";
+    /// A period that is too long, or that does not suit its target.
+    RetentionPeriodInvalid = "retention_period_invalid", 422, "A period is at most 36,525 days. Data outside its zone stays at least 7 days and has no preservation period.";
+    /// A site would not expire or preserve anything.
+    SiteTooOld = "site_too_old", 409, "Another site runs a version without this feature. Update all sites first.";
+    /// The clock or a restore has not been confirmed, or a site is not ready.
+    ExpiryPaused = "expiry_paused", 409, "Expiry is paused. The retention status gives the reason.";
+    /// No such hold.
+    HoldNotFound = "hold_not_found", 404, "Legal hold not found.";
+    /// A hold that could cover nothing.
+    HoldInvalid = "hold_invalid", 422, "A hold needs a name, at least one channel or person, and a start before its end.";
+    /// The release no longer matches the hold.
+    HoldChanged = "hold_changed", 409, "This hold is already released, or was extended after the request.";
     /// A code that is wrong, or was used.
     FactorWrong = "second_factor_wrong", 403, "This code is incorrect or already used. Try the next one.";
     /// No admin has turned them on.

@@ -23,6 +23,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::chat::history::samples::rows(),
         crate::feed::samples::rows(),
         crate::compliance::samples::rows(),
+        crate::retention::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),
         polls_and_preferences(),

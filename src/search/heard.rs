@@ -21,6 +21,14 @@ pub(super) struct Change {
     pub(super) is_new: bool,
     /// Of most it is known that they have none, and looking costs as much as reading the message.
     pub(super) may_have_files: bool,
+    /// The ID of a purged message, whose row may be gone.
+    pub(super) purged: Option<u64>,
+}
+
+impl Change {
+    pub(super) const fn purge(at: u64, channel: ChannelId, seq: u64, id: u64) -> Self {
+        Self { at, channel, seq, is_new: false, may_have_files: false, purged: Some(id) }
+    }
 }
 
 /// The changes of a stretch of the log.
@@ -61,12 +69,27 @@ impl Heard {
                 Event::MessageCreated { message } => (message, true),
                 Event::MessageUpdated { message } => (message, false),
                 &Event::MessageImported { stream, seq, has_files, .. } => {
-                    return Some(Change { at: one.pos, channel: stream, seq, is_new: true, may_have_files: has_files });
+                    return Some(Change {
+                        at: one.pos,
+                        channel: stream,
+                        seq,
+                        is_new: true,
+                        may_have_files: has_files,
+                        purged: None,
+                    });
                 }
+                &Event::MessagePurged { stream, seq, id, .. } => return Some(Change::purge(one.pos, stream, seq, id)),
                 _ => return None,
             };
             let may_have_files = !is_new || !message.files.is_empty();
-            Some(Change { at: one.pos, channel: message.channel_id, seq: message.seq, is_new, may_have_files })
+            Some(Change {
+                at: one.pos,
+                channel: message.channel_id,
+                seq: message.seq,
+                is_new,
+                may_have_files,
+                purged: None,
+            })
         });
         let mut waiting = self.waiting.lock();
         let before = waiting.changes.len();

@@ -9,6 +9,7 @@ use holdfast_core::command::{Command, Envelope};
 use holdfast_core::entry::{Entry, EntryKind};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::{self, commands::Expire};
 use holdfast_core::rows;
 use holdfast_core::sites::{self, commands::Action, name::Lane};
 use holdfast_core::view::{View, ViewError, ViewExt};
@@ -30,6 +31,8 @@ enum Touched {
     Messages(u64, Vec<u64>),
     /// The messages that an import names.
     Imported(ImportMessages),
+    /// The messages that a purge names.
+    Purged(Expire),
     /// It does not say which.
     Unknown,
 }
@@ -51,6 +54,10 @@ fn touched(entry: &Entry) -> Touched {
         },
         Some(C::ImportHistory(step)) => match step.action {
             Some(history::Action::Messages(batch)) => Touched::Imported(batch),
+            _ => Touched::Nothing,
+        },
+        Some(C::Retention(step)) => match step.action {
+            Some(retention::commands::Action::Expire(batch)) => Touched::Purged(batch),
             _ => Touched::Nothing,
         },
         Some(C::AddToGroup(added)) => Touched::End(added.channel),
@@ -93,7 +100,18 @@ pub(super) fn changes(
     (first, last): (u64, u64),
 ) -> Result<Option<Vec<Change>>, SearchError> {
     if sites::own(view)?.is_some_and(|site| !site.indexing && site.trimmed < first) {
-        let changes = journalled(view, first, last)?;
+        let mut changes = journalled(view, first, last)?;
+        // A purge is not in the journal.
+        let last_purge = retention::state(view)?.map_or(0, |state| state.purge_index).min(last);
+        if last_purge >= first {
+            for entry in log.read_from(first)?.take((last_purge + 1 - first) as usize) {
+                let entry = entry?;
+                if let Touched::Purged(batch) = touched(&entry) {
+                    changes.extend(purged(view, entry.index, &batch)?);
+                }
+            }
+            changes.sort_by_key(|change| change.at);
+        }
         return Ok(sites::own(view)?.is_some_and(|now| now.trimmed < first).then_some(changes));
     }
     let mut changes = Vec::new();
@@ -113,21 +131,48 @@ pub(super) fn changes(
             Touched::Messages(channel, seqs) => {
                 for place in seqs.into_iter().map(|seq| (ChannelId(channel), seq)) {
                     for (channel, seq) in copies::counterpart(view, place)?.into_iter().chain([place]) {
-                        changes.push(Change { at: entry.index, channel, seq, is_new: false, may_have_files: true });
+                        changes.push(Change {
+                            at: entry.index,
+                            channel,
+                            seq,
+                            is_new: false,
+                            may_have_files: true,
+                            purged: None,
+                        });
                     }
                 }
             }
             Touched::Imported(batch) => changes.extend(imported(view, entry.index, &batch)?),
+            Touched::Purged(batch) => changes.extend(purged(view, entry.index, &batch)?),
             Touched::Unknown => return Ok(None),
         }
     }
     for (channel, (from_ms, to_ms)) in ends {
-        let change = |seq| Change { at: last, channel: ChannelId(channel), seq, is_new: true, may_have_files: true };
+        let change = |seq| Change {
+            at: last,
+            channel: ChannelId(channel),
+            seq,
+            is_new: true,
+            may_have_files: true,
+            purged: None,
+        };
         changes.extend(arrived(view, ChannelId(channel), (from_ms, to_ms))?.map(change));
     }
     // First what is new: a later change of it takes its place.
     changes.sort_by_key(|change| !change.is_new);
     Ok(Some(changes))
+}
+
+/// The changes of a purge, without the messages that its rule left alone.
+fn purged(view: &impl View, at: u64, batch: &Expire) -> Result<Vec<Change>, ViewError> {
+    let mut changes = Vec::new();
+    for message in &batch.messages {
+        let stream = ChannelId(message.stream);
+        if view.row::<rows::Message>(Key::Message(stream, message.seq))?.is_none_or(|row| row.is_stub()) {
+            changes.push(Change::purge(at, stream, message.seq, message.id));
+        }
+    }
+    Ok(changes)
 }
 
 /// The changes of a batch of imported messages.
@@ -146,6 +191,7 @@ fn imported(view: &impl View, at: u64, batch: &ImportMessages) -> Result<Vec<Cha
             seq,
             is_new: message.version == 0,
             may_have_files: true,
+            purged: None,
         }));
     }
     Ok(changes)
@@ -157,8 +203,14 @@ fn journalled(view: &impl View, mut first: u64, last: u64) -> Result<Vec<Change>
     loop {
         let rows = sites::journal::rows(view, Lane::Chat, first, last, PAGE_CHUNK_ROWS)?;
         for (at, item) in rows.iter().flat_map(|(at, row)| row.items.iter().map(move |item| (*at, item))) {
-            let change =
-                |seq| Change { at, channel: item.stream(), seq, is_new: !item.edited, may_have_files: !item.plain };
+            let change = |seq| Change {
+                at,
+                channel: item.stream(),
+                seq,
+                is_new: !item.edited,
+                may_have_files: !item.plain,
+                purged: None,
+            };
             changes.extend((item.first..item.first + item.count).map(change));
         }
         let Some((index, _)) = rows.last() else { return Ok(changes) };
@@ -179,6 +231,6 @@ fn arrived(view: &impl View, channel: ChannelId, (from_ms, to_ms): (u64, u64)) -
         Ok::<_, ViewError>(low)
     };
     // A missing row only widens the range.
-    let first = first_since(1, from_ms, false)?;
+    let first = first_since(retention::floor::first_seq(view, channel)?, from_ms, false)?;
     Ok(first..first_since(first, to_ms + 1, true)?)
 }

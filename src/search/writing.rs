@@ -114,6 +114,10 @@ impl Writing {
         let changes = Vec::from_iter(changes.iter().filter(|change| change.at > self.at.log_index));
         for chunk in changes.chunks(SEARCH_READ_CHANGES) {
             for (change, rows) in chunk.iter().zip(changed::read(view, chunk)?) {
+                if let Some(id) = change.purged {
+                    self.batch.push(UserOperation::Delete(self.opened.fields.id_term(id)));
+                    continue;
+                }
                 let Some((row, own)) = rows else { continue };
                 if !change.is_new {
                     self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));

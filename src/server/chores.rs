@@ -39,6 +39,7 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
         gossip::exchange(&app),
         Box::pin(indexes::build_when_due(&app)),
+        Box::pin(holdfast_compliance::retention::run(&app)),
         raise_rules(&app.node)
     );
 }

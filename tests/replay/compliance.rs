@@ -37,7 +37,7 @@ pub(crate) fn actions(id: u64) -> [(&'static str, Command); 6] {
 }
 
 fn request() -> Action {
-    Action::Request(ApprovalRequest { subject: 0, reason: "审计".to_owned() })
+    Action::Request(ApprovalRequest { subject: 0, reason: "审计".to_owned(), terms: None })
 }
 
 fn export(approval: u64, hash: u8) -> ExportNote {

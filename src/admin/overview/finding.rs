@@ -43,6 +43,7 @@ pub(crate) enum FindingLevel {
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
+/// `expiry_paused` \[the reason\], `expiry_late`, `holds_without_backup`, `outside_zone_late` \[IDs of channels and users\],
 /// `syslog_failing` \[the host\], `feed_behind`, `integrations_paused` \[bots and webhooks\], `knowledge_paused` \[assistants and help desks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
@@ -221,6 +222,14 @@ pub enum FindingCode {
     KnowledgePaused,
     /// The broker of the change feed does not take its events.
     FeedBehind,
+    /// Nothing expires until an admin acts.
+    ExpiryPaused,
+    /// The retention job has not completed for two days.
+    ExpiryLate,
+    /// Preserved evidence has no backup.
+    HoldsWithoutBackup,
+    /// Data outside this site's zone has not been erased in time.
+    OutsideZoneLate,
     /// The syslog server does not take the audit log.
     SyslogFailing,
     /// No backups are made.

@@ -8,6 +8,7 @@ mod finding;
 pub(crate) mod nodes;
 pub(crate) mod outside;
 mod pair;
+mod retention;
 pub(crate) mod sites;
 mod upkeep;
 

@@ -1,6 +1,7 @@
 //! The admin routes, grouped by area.
 
 pub(crate) mod backup;
+pub(crate) mod compliance;
 pub(crate) mod first_run;
 pub(crate) mod monitoring;
 pub(crate) mod organisation;
@@ -18,6 +19,7 @@ use crate::AdminState;
 pub(crate) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
     every_node_router::<DESCRIBED>()
         .merge(backup::router::<DESCRIBED>())
+        .merge(compliance::router::<DESCRIBED>())
         .merge(first_run::router::<DESCRIBED>())
         .merge(monitoring::router::<DESCRIBED>())
         .merge(organisation::router::<DESCRIBED>())

@@ -154,7 +154,7 @@ fn is_module(target: &str) -> bool {
 /// Modules below `holdfast::` that are not in [`TARGETS`].
 const ROOT_MODULES: &str = "cli core limits server version web";
 /// The workspace's crates, without `holdfast_`.
-const CRATES: &str = "admin api archive assistants backup base bench brokers cells cluster core limits media peer replication search services sites store targets transfer";
+const CRATES: &str = "admin api archive assistants backup base bench brokers cells cluster compliance core limits media peer replication search services sites store targets transfer";
 /// Libraries that a filter may name.
 const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
     opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \

@@ -41,6 +41,7 @@ use crate::clock::now_ms;
 /// | `pair_files` | worker | fetches files that only the other node has |
 /// | `file_check` | worker | compares the stored files with those that messages refer to, and repairs them |
 /// | `history_indexes` | worker | indexes the threads, mentions, files and cases that an older version stored |
+/// | `retention` | worker | removes expired messages |
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(missing_docs, reason = "the table above describes them")]
 pub enum WorkName {
@@ -71,6 +72,7 @@ pub enum WorkName {
     HistoryIndexes,
     HistoryExport,
     HistoryImport,
+    Retention,
 }
 
 impl WorkName {
@@ -105,6 +107,7 @@ impl WorkName {
             Self::PairFiles => "pair_files",
             Self::FileCheck => "file_check",
             Self::HistoryIndexes => "history_indexes",
+            Self::Retention => "retention",
         }
     }
 

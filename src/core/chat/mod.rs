@@ -142,6 +142,8 @@ pub enum Reply {
     Directory(super::ids::DirectoryId),
     /// An approval with this ID was requested.
     Approval(u64),
+    /// The hold with this ID was placed or extended.
+    Hold(u64),
     /// What became of messages that a backup still has.
     PutBack(restores::PutBack),
 }

@@ -51,7 +51,8 @@ pub fn shown(
     head: &rows::ChannelHead,
 ) -> Result<event::Channel, ViewError> {
     let importing = row.archived && super::history::is_importing(view, ChannelId(row.id))?;
-    let shown = event::Channel { importing, ..event::Channel::of(row, head, name(view, row.id)?) };
+    let first_seq = crate::retention::floor::shown_first_seq(view, ChannelId(row.id))?;
+    let shown = event::Channel { importing, first_seq, ..event::Channel::of(row, head, name(view, row.id)?) };
     // A client that does not know groups shows it as any private channel.
     if row.is_group() {
         return Ok(event::Channel { name: groups::title(view, row)?, ..shown });

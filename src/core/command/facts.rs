@@ -276,6 +276,7 @@ impl Command {
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
             Self::Compliance(c) => c.facts(),
+            Self::Retention(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),
             Self::Site(c) => c.facts(),

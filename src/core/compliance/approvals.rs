@@ -2,7 +2,8 @@
 //! its result.
 //!
 //! - Only the requester can use an approval, once, and only while both are admins.
-//! - The operator has no account, and so neither requests nor decides.
+//! - Most [`Terms`] are carried out by the approval itself.
+//! - The operator has no account, and takes part only where [`ApprovalSubject::allows_sole_admin`].
 
 use std::sync::Arc;
 
@@ -11,6 +12,7 @@ use serde_json::json;
 
 use super::commands::ApprovalRequest;
 use super::row::{Approval, ApprovalState, ApprovalSubject};
+use super::terms::Terms;
 use crate::audit::Act;
 use crate::chat::{Context, Reply, Ruled};
 use crate::ids::UserId;
@@ -31,24 +33,48 @@ pub fn latest(view: &dyn View) -> Result<Vec<Arc<Approval>>, ViewError> {
     Ok(rows.into_iter().map(|(_, row)| row).collect())
 }
 
-fn acting_admin(ctx: &Context<'_>) -> Ruled<u64> {
+fn is_admin(user: &User) -> bool {
+    !user.disabled && user.role() >= Role::Admin
+}
+
+/// Whether the organisation has no second admin.
+pub fn has_sole_admin(view: &dyn View) -> Result<bool, ViewError> {
+    let mut admins = 0;
+    for found in crate::retention::scan::by_id::<User>(view, |id| Key::User(UserId(id))) {
+        admins += usize::from(is_admin(&found?.1));
+    }
+    Ok(admins < 2)
+}
+
+fn acting_admin(ctx: &Context<'_>, subject: ApprovalSubject) -> Ruled<u64> {
     ctx.require_admin()?;
-    if ctx.actor.is_operator() { Err(RefusalCode::Forbidden.into()) } else { Ok(ctx.actor.user) }
+    if ctx.actor.is_operator() && !subject.allows_sole_admin() {
+        Err(RefusalCode::Forbidden.into())
+    } else {
+        Ok(ctx.actor.user)
+    }
 }
 
 fn store(ctx: &mut Context<'_>, action: &str, row: Approval) -> Ruled<()> {
     let after = json!({ "subject": row.subject(), "reason": row.reason, "requester_id": UserId(row.requester) });
+    let after = crate::audit::grown(after, "terms", row.terms.as_ref().map(Terms::audited));
     ctx.audit(Act { action, kind: "approval", target: row.id, before: None, after: Some(after) });
     Ok(ctx.changes.put(Key::Approval(row.id), row)?)
 }
 
 pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled<Reply> {
-    let requester = acting_admin(ctx)?;
+    let requester = acting_admin(ctx, request.subject())?;
     at_most(request.reason.chars().count(), APPROVAL_REASON_CHARS_MAX, "characters")?;
-    if request.reason.is_empty() || ApprovalSubject::try_from(request.subject).is_err() {
+    let subject = request.terms.as_ref().map_or(ApprovalSubject::Export, Terms::subject);
+    if request.reason.is_empty() || request.subject != i32::from(subject) {
         return Err(RefusalCode::InvalidCommand.into());
     }
-    let is_recent = |row: &&Arc<Approval>| row.requester == requester && row.expires_ms > ctx.now_ms;
+    request.terms.iter().try_for_each(|terms| terms.check(&ctx.changes, u64::MAX))?;
+    let is_recent = |row: &&Arc<Approval>| {
+        row.requester == requester
+            && row.expires_ms > ctx.now_ms
+            && (row.terms.is_none() || row.state() != ApprovalState::Used)
+    };
     if latest(&ctx.changes)?.iter().filter(is_recent).count() >= APPROVALS_PER_ADMIN_MAX {
         return Err(RefusalCode::TooManyApprovals.into());
     }
@@ -56,6 +82,7 @@ pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled
         id: ctx.id,
         subject: request.subject,
         reason: request.reason.clone(),
+        terms: request.terms.clone(),
         requester,
         created_ms: ctx.now_ms,
         expires_ms: ctx.now_ms + APPROVAL_MS,
@@ -65,23 +92,39 @@ pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled
     Ok(Reply::Approval(ctx.id))
 }
 
-pub(super) fn decide(ctx: &mut Context<'_>, id: u64, state: ApprovalState) -> Ruled<()> {
-    let decider = acting_admin(ctx)?;
+pub(super) fn decide(ctx: &mut Context<'_>, id: u64, mut state: ApprovalState) -> Ruled<()> {
+    ctx.require_admin()?;
     let old = Arc::unwrap_or_clone(find(&ctx.changes, id)?);
+    let decider = acting_admin(ctx, old.subject())?;
     if old.state_at(ctx.now_ms) != ApprovalState::Pending {
         return Err(RefusalCode::ApprovalClosed.into());
     }
-    if decider == old.requester {
+    let is_alone = decider == old.requester || decider == 0;
+    if is_alone && !(old.subject().allows_sole_admin() && has_sole_admin(&ctx.changes)?) {
         return Err(RefusalCode::ApproverNotIndependent.into());
     }
-    let action = if state == ApprovalState::Approved { "approval.approve" } else { "approval.reject" };
+    let action = match state {
+        ApprovalState::Approved if is_alone => "approval.approve_alone",
+        ApprovalState::Approved => "approval.approve",
+        _ => "approval.reject",
+    };
+    if let Some(terms) = old.terms.as_ref().filter(|_| state == ApprovalState::Approved) {
+        if old.requester != 0
+            && !ctx.changes.row::<User>(Key::User(UserId(old.requester)))?.is_some_and(|user| is_admin(&user))
+        {
+            return Err(RefusalCode::ApprovalClosed.into());
+        }
+        terms.check(&ctx.changes, old.created_ms)?;
+        state = if terms.execute(ctx)? { ApprovalState::Used } else { state };
+    }
     let (decided_ms, expires_ms) = (ctx.now_ms, ctx.now_ms + APPROVAL_MS);
     store(ctx, action, Approval { state: state.into(), decider, decided_ms, expires_ms, ..old })
 }
 
 pub(super) fn withdraw(ctx: &mut Context<'_>, id: u64) -> Ruled<()> {
-    let actor = acting_admin(ctx)?;
+    ctx.require_admin()?;
     let old = Arc::unwrap_or_clone(find(&ctx.changes, id)?);
+    let actor = acting_admin(ctx, old.subject())?;
     if actor != old.requester && actor != old.decider {
         return Err(RefusalCode::Forbidden.into());
     }
@@ -93,11 +136,11 @@ pub(super) fn withdraw(ctx: &mut Context<'_>, id: u64) -> Ruled<()> {
 
 /// The actor's request for a subject, decided by a user who is still an admin.
 fn decided(ctx: &Context<'_>, id: u64, subject: ApprovalSubject) -> Ruled<Arc<Approval>> {
-    let requester = acting_admin(ctx)?;
+    let requester = acting_admin(ctx, subject)?;
     let row = ctx.changes.row::<Approval>(Key::Approval(id))?.ok_or(RefusalCode::ApprovalRequired)?;
     let decider = ctx.changes.row::<User>(Key::User(UserId(row.decider)))?;
-    let is_valid = (row.requester, row.subject) == (requester, i32::from(subject))
-        && decider.is_some_and(|user| !user.disabled && user.role() >= Role::Admin);
+    let is_valid =
+        (row.requester, row.subject) == (requester, i32::from(subject)) && decider.is_some_and(|user| is_admin(&user));
     if is_valid { Ok(row) } else { Err(RefusalCode::ApprovalRequired.into()) }
 }
 

@@ -51,6 +51,9 @@ pub struct ApprovalRequest {
     /// Why.
     #[prost(string, tag = "2")]
     pub reason: String,
+    /// What exactly it allows.
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21")]
+    pub terms: Option<super::terms::Terms>,
 }
 
 /// What an export contains.
@@ -92,7 +95,7 @@ impl From<Action> for Command {
 impl ComplianceCommand {
     pub(crate) const fn facts(&self) -> Facts {
         let late = match &self.action {
-            None | Some(Action::Request(ApprovalRequest { subject: _, reason: _ }) | Action::Approve(_)) => {
+            None | Some(Action::Request(ApprovalRequest { subject: _, reason: _, terms: _ }) | Action::Approve(_)) => {
                 Late::Overruled("only approvals on the active node count")
             }
             Some(Action::Reject(_) | Action::Withdraw(_)) => Late::Gone,

@@ -82,11 +82,26 @@ pub fn require(view: &dyn View, request: &Approval, approver: UserId) -> Ruled<(
     for site in sites::numbers(sites::own(view)?.map_or(0, |own| own.known & !sites::bit(own.number))) {
         changes.extend(changes_since(since_ms, |before| audit_copies::page(view, &[site], before, PAGE_CHUNK_ROWS))?);
     }
-    if controllers(view, &changes, request.requester)?.is_disjoint(&controllers(view, &changes, approver.0)?) {
-        Ok(())
+    let is_independent = if request.subject().allows_sole_admin() && super::approvals::has_sole_admin(view)? {
+        // Nobody becomes the only admin by removing the others first.
+        !changes.iter().any(|(_, record)| removes_admin(record))
     } else {
-        Err(RefusalCode::ApproverNotIndependent.into())
-    }
+        controllers(view, &changes, request.requester)?.is_disjoint(&controllers(view, &changes, approver.0)?)
+    };
+    if is_independent { Ok(()) } else { Err(RefusalCode::ApproverNotIndependent.into()) }
+}
+
+/// Whether one user has demoted or disabled another who was an admin.
+fn removes_admin(record: &Audit) -> bool {
+    let is_admin = |json: &str| {
+        let user: Value = serde_json::from_str(json).unwrap_or_default();
+        matches!(user.get("role").and_then(Value::as_str), Some("admin" | "owner"))
+            && user.get("disabled") != Some(&json!(true))
+    };
+    record.action == "user.update"
+        && ![0, record.target].contains(&record.actor)
+        && is_admin(&record.before)
+        && !is_admin(&record.after)
 }
 
 /// Reads one audit log backwards. `page_before` returns the newest records below a number, with their numbers.

@@ -7,6 +7,7 @@ pub mod independence;
 pub mod row;
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) mod samples;
+pub mod terms;
 
 use crate::chat::{Context, Reply, Ruled};
 use crate::refusal::RefusalCode;
@@ -25,4 +26,12 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &ComplianceCommand) -> Ruled<R
         Action::DownloadExport(note) => exports::download(ctx, note)?,
     }
     Ok(Reply::Done)
+}
+
+/// Refuses to enable a feature until this site and all others run a version that has it.
+pub fn require_sites_ready(view: &dyn crate::view::View) -> Ruled<()> {
+    if !crate::machine::has_fourth_rules(view)? {
+        return Err(RefusalCode::UpgradePending.into());
+    }
+    if crate::sites::profile::outdated_sites(view)?.is_empty() { Ok(()) } else { Err(RefusalCode::SiteTooOld.into()) }
 }

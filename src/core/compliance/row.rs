@@ -13,6 +13,10 @@ use crate::rows::Secret;
 pub enum ApprovalSubject {
     /// One export of all conversations.
     Export = 0,
+    /// A shorter retention period.
+    Retention = 1,
+    /// The release of a legal hold.
+    HoldRelease = 2,
 }
 
 /// The state of an approval.
@@ -28,7 +32,7 @@ pub enum ApprovalState {
     Rejected = 2,
     /// The requester or the approver withdrew it.
     Withdrawn = 3,
-    /// The requester has used it.
+    /// The requester has used it, or it was carried out when it was approved.
     Used = 4,
     /// It was not decided or used in time.
     Expired = 5,
@@ -67,6 +71,9 @@ pub struct Approval {
     /// Identifies its one use, such as the hash of an export's manifest.
     #[prost(bytes = "bytes", tag = "10")]
     pub used_for: Bytes,
+    /// What exactly it allows.
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21")]
+    pub terms: Option<super::terms::Terms>,
 }
 
 impl Approval {

@@ -17,6 +17,7 @@ pub(crate) fn rows() -> Vec<Sample> {
         decided_ms: 21,
         expires_ms: 300,
         used_for: vec![0xb3; 32].into(),
+        terms: None,
     };
     vec![
         ("approval", Key::Approval(11), approval.into()),

@@ -42,6 +42,10 @@ pub struct Message {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub late: bool,
+    /// It has expired. It then also counts as deleted, and has no sender. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub expired: bool,
     /// Its files, in their order. Absent: it has none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
@@ -136,6 +140,7 @@ impl Message {
             edited_ms: (row.edited_ms > 0).then_some(row.edited_ms),
             deleted_ms: (row.deleted_ms > 0).then_some(row.deleted_ms),
             late: row.late_ms > 0,
+            expired: row.is_stub(),
             files: Vec::new(),
             thread: None,
             root: None,

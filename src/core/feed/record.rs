@@ -8,7 +8,7 @@ use crate::event::{Audience, Event, Message};
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::rows;
-use crate::view::{View, ViewError, ViewExt};
+use crate::view::{Changes, View, ViewError, ViewExt};
 
 /// The channel of an event, or 0 for the organisation. `None` for what only keeps one user's devices in step.
 const fn channel_of(event: &Event) -> Option<u64> {
@@ -25,7 +25,7 @@ const fn channel_of(event: &Event) -> Option<u64> {
 fn is_plain(message: &Message) -> bool {
     #[rustfmt::skip]
     let Message {
-        id: _, channel_id: _, seq: _, sender_id: _, client_id: _, body: _, created_ms: _, edited_ms: _, deleted_ms: _, late: _,
+        id: _, channel_id: _, seq: _, sender_id: _, client_id: _, body: _, created_ms: _, edited_ms: _, deleted_ms: _, late: _, expired: false,
         version: 1, thread: None, root: None, quote: None, copy_of: None, forwarded: None, transcript: None, everybody: None,
         receipt: None, data: None, automatic: None, pinned: false, saved: false, files, added, mentions, departments, reactions,
     } = message else { return false };
@@ -45,6 +45,30 @@ pub(super) fn unchanged(view: &dyn View, channel: ChannelId, seq: u64) -> Result
 fn is_private(view: &dyn View, channel: u64) -> Result<bool, ViewError> {
     Ok(channel != 0
         && view.row::<rows::Channel>(Key::Channel(ChannelId(channel)))?.is_none_or(|row| !is_open(row.kind())))
+}
+
+/// Saves the events that the feed still reads from the rows of purged messages. The returned items have no event; they let a trim find these.
+fn keep_purged(
+    changes: &mut Changes<'_>,
+    before: &dyn View,
+    feed: &Feed,
+    events: &[Event],
+) -> Result<Vec<Item>, ViewError> {
+    let (oldest, mut items) = (super::rows(before, feed.trimmed + 1, u64::MAX, 1)?, Vec::new());
+    let is_in_feed =
+        |row: &rows::Message| !row.is_imported() && oldest.iter().any(|(_, first)| first.at_ms <= row.arrived_ms());
+    for event in events {
+        if let Event::MessagePurged { channel, stream, seq, .. } = *event
+            && channel == stream
+            && before.row::<rows::Message>(Key::Message(channel, seq))?.is_some_and(|row| is_in_feed(&row))
+            && (feed.settings.private || !is_private(before, channel.0)?)
+            && let Some(original) = unchanged(before, channel, seq)?
+        {
+            changes.put(Key::FeedOriginal(channel, seq), original)?;
+            items.push(Item { channel: channel.0, seq, stored: true, private: false });
+        }
+    }
+    Ok(items)
 }
 
 /// `before` is the state without the entry.
@@ -96,6 +120,9 @@ pub(crate) fn record(
                 items.push(Item { channel, seq: 0, stored: true, private });
             }
         }
+    }
+    if matches!(command, Command::Retention(_)) {
+        items.extend(keep_purged(changes, before, &feed, &ctx.events)?);
     }
     if !items.is_empty() {
         changes.replace(Key::FeedRow(0, ctx.index), None, FeedRow { entry, at_ms: ctx.now_ms, items });

@@ -420,6 +420,10 @@ fn take(machine: &mut Machine, ctx: &mut Context<'_>, work: (&rows::Conflict, Co
 
 fn change_message(ctx: &mut Context<'_>, row: &rows::Conflict, body: Option<&str>) -> Ruled<()> {
     let (id, seq) = (ChannelId(row.channel), row.seq);
-    let message = ctx.changes.row::<rows::Message>(Key::Message(id, seq))?.ok_or(RefusalCode::MessageNotFound)?;
+    let message = ctx
+        .changes
+        .row::<rows::Message>(Key::Message(id, seq))?
+        .filter(|row| !row.is_stub())
+        .ok_or(RefusalCode::MessageNotFound)?;
     late::change_text(ctx, id, Change { seq, version: 0, body }, message).map(drop)
 }

@@ -154,6 +154,9 @@ impl Branch<'_> {
         if name.kind() != Kind::Participants {
             return self.has(name.user);
         }
+        if super::retention::key_of(name).is_some() {
+            return Ok(false);
+        }
         let (people, known): (Vec<u64>, _) = (cell.marks.keys().copied().collect(), self.participants(name.id)?);
         if !known.is_empty() {
             return Ok(if people == known {

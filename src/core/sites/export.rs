@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
+use super::expiry;
 use super::fields::{self, Fields, Sharing};
 use super::index::{self, Place};
 use super::ledger::Ledger;
@@ -63,8 +64,10 @@ pub(crate) fn export_to_zone(ctx: &mut Context<'_>, before: &dyn View, zone: &st
     let sign_outs: Vec<Write> = writes.extract_if(.., |write| matches!(write.key, Key::SignOut(_))).collect();
     for part in [&sign_outs, &writes].into_iter().filter(|part| !part.is_empty()) {
         for ((_, name), value) in changes(&ledger, before, part)? {
-            write(&mut ledger, &name, value)?;
-            to_show.push(name);
+            if !expiry::has_expired(ledger.view(), &name, &value)? {
+                write(&mut ledger, &name, value)?;
+                to_show.push(name);
+            }
         }
     }
     zones::settle(&mut ledger)?;
@@ -200,6 +203,9 @@ pub(super) fn index_existing(ledger: &mut Ledger<'_, '_>, count: usize) -> Ruled
 fn index_row(ledger: &mut Ledger<'_, '_>, key: Key, value: &Value) -> Ruled<()> {
     let view = ledger.view();
     let mut fields = match (key, value) {
+        (Key::Message(id, seq), Value::Message(row)) if row.is_stub() => {
+            return Ok(expiry::index_stub(ledger.ctx, (id, seq), row.id)?);
+        }
         (Key::Message(id, seq), Value::Message(row)) => {
             let plain = messages::with_more(view, id, seq, seq)?.is_empty();
             return messages::export_new(ledger, (id, seq), row, plain);
@@ -214,7 +220,7 @@ fn index_row(ledger: &mut Ledger<'_, '_>, key: Key, value: &Value) -> Ruled<()> 
         fields.push(read_mark(view, (id, read_seq(Some(value))), user)?);
     }
     for (name, value) in fields {
-        if !cells::exists(ledger.view(), &name)? {
+        if !cells::exists(ledger.view(), &name)? && !expiry::has_expired(ledger.view(), &name, &value)? {
             ledger.write(&name, value)?;
         }
     }

@@ -48,11 +48,10 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Case(_) => Shared(&[C::Case]), K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]),
         K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
-        | K::OwnDepartment(_) | K::BotReach(_) | K::ImportSite | K::Importing(_) => Shared(&[C::Setting]),
-        K::Directory(_) => Shared(&[C::Directory]),
-        K::Slash(_) => Shared(&[C::SlashCommand]),
-        K::Card(_) => Shared(&[C::Profile]),
-        K::Status(_) => Shared(&[C::Status]),
+        | K::OwnDepartment(_) | K::BotReach(_) | K::ImportSite | K::Importing(_) | K::Erased(_) => Shared(&[C::Setting]),
+        K::Policy(_) | K::Hold(_) | K::HoldNote(_) => Shared(&[C::Setting]), K::Floor(_) => Shared(&[super::retention::FLOOR]),
+        K::Directory(_) => Shared(&[C::Directory]), K::Slash(_) => Shared(&[C::SlashCommand]),
+        K::Card(_) => Shared(&[C::Profile]), K::Status(_) => Shared(&[C::Status]),
         K::Picture(_) => Shared(&[C::Avatar, C::ChannelPicture]),
         K::Sidebar(_) => Shared(&[C::Sidebar]),
         K::NoticeWishes(_) => Shared(&[C::Notifications]),
@@ -93,6 +92,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::SitePeer(_) => Local(Drill::Links),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules | K::Approval(_) | K::ExportKey
+        | K::HoldSeen(_) | K::HeldMember(..) | K::Preserved(..) | K::PurgeDue(_) | K::Trimmed(_) | K::RetentionState | K::LastRemoval | K::Eviction(_)
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
@@ -118,6 +118,7 @@ pub(super) fn of(view: &dyn View, key: Key) -> Read<Fields> {
     let mut fields = settings::fields(&value);
     fields.extend(of_account(view, key, &value)?);
     fields.extend(super::groups::field(key, &value));
+    fields.extend(super::retention::field(key, &value));
     fields.extend(of_channel(view, key, &value)?);
     fields.extend(of_stream(view, key, &value)?);
     fields.extend(super::preferences::fields(key, &value));

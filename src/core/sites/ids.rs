@@ -28,7 +28,7 @@ impl Site {
     }
 }
 
-pub(super) const fn site_bits(id: u64) -> u32 {
+pub(crate) const fn site_bits(id: u64) -> u32 {
     ((id & SITE_MASK) >> SITE_SHIFT) as u32
 }
 

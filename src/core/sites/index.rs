@@ -14,6 +14,7 @@ use super::row::{Origin, SiteScope};
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::SITE_ANCHOR_MESSAGES;
+use crate::retention::floor;
 use crate::rows::{self, Reference};
 use crate::view::{Changes, Direction, View, ViewExt};
 
@@ -58,23 +59,29 @@ fn window(view: &dyn View, stream: ChannelId, anchor: Option<u64>) -> Read<Vec<(
     Ok(rows.into_iter().map(|(key, row)| (key.rank() as u64, row)).collect())
 }
 
-/// The `seq` of a message in a channel or thread. Only a site has this index.
+/// The `seq` of a message or its stub in a channel or thread. Only a site has this index.
 pub fn find(view: &dyn View, stream: ChannelId, id: u64) -> Read<Option<u64>> {
     let site = site_bits(id);
-    match scope(view, stream.0)?.origins.iter().find(|origin| origin.site == site && origin.id >= id) {
-        None => return Ok(None),
-        Some(origin) if origin.id == id => return Ok(Some(origin.seq)),
-        Some(_) => {}
-    }
-    let near = window(view, stream, anchor(view, stream, site, [0, id], Direction::Down)?)?;
-    match near.iter().find(|(_, row)| row.id == id) {
-        Some((seq, _)) => Ok(Some(*seq)),
-        None => Ok(view.row::<Reference>(Key::StrayMessage(stream, id))?.map(|row| row.id)),
+    let row = scope(view, stream.0)?;
+    let anchored = match row.origins.iter().find(|origin| origin.site == site && origin.id >= id) {
+        None => None,
+        Some(origin) if origin.id == id => Some(origin.seq),
+        Some(_) => {
+            let near = window(view, stream, anchor(view, stream, site, [0, id], Direction::Down)?)?;
+            near.iter().rfind(|(_, row)| row.id == id).map(|(seq, _)| *seq)
+        }
+    };
+    match anchored {
+        Some(seq) if !floor::is_purged(view, (stream, seq))? => Ok(anchored),
+        _ => Ok(view.row::<Reference>(Key::StrayMessage(stream, id))?.map(|row| row.id).max(anchored)),
     }
 }
 
 /// The ID of a message; 0 if there is none.
 pub(super) fn id_at(view: &dyn View, (stream, seq): Place) -> Read<u64> {
+    if floor::is_expired_reference(seq) {
+        return Ok(seq);
+    }
     Ok(view.row::<rows::Message>(Key::Message(stream, seq))?.map_or(0, |row| row.id))
 }
 
@@ -101,7 +108,8 @@ pub(super) fn stream_of(view: &dyn View, name: &Name) -> Read<Option<ChannelId>>
 pub(super) fn message_of(view: &dyn View, name: &Name) -> Read<Option<(Place, Arc<rows::Message>)>> {
     let Some(stream) = stream_of(view, name)? else { return Ok(None) };
     let Some(seq) = find(view, stream, name.id)? else { return Ok(None) };
-    Ok(view.row(Key::Message(stream, seq))?.map(|row| ((stream, seq), row)))
+    let row = view.row::<rows::Message>(Key::Message(stream, seq))?;
+    Ok(row.filter(|row| !row.is_stub()).map(|row| ((stream, seq), row)))
 }
 
 /// The marks of somebody who has read up to `seq`.
@@ -150,6 +158,10 @@ pub(super) fn add_count(marks: &mut ReadMarks, count: u64) {
 
 /// Whether marks cover more messages here than their reader saw, because the reader's site had lost some.
 pub(super) fn covers_unseen(view: &dyn View, stream: ChannelId, marks: &ReadMarks) -> Read<bool> {
+    // Counts differ between sites once messages have been removed.
+    if view.get(&Key::RetentionState)?.is_some() {
+        return Ok(false);
+    }
     let count = marks.get(&COUNT).filter(|count| *count % (1 << CHECKSUM_BITS) == checksum_of(marks));
     count.map_or(Ok(false), |count| Ok(covered(view, stream, marks)? > count >> CHECKSUM_BITS))
 }
@@ -162,7 +174,8 @@ fn mark_of(marks: &ReadMarks, site: u32) -> u64 {
 /// The `seq` up to which marks cover every message. A user's own messages count as read.
 pub(super) fn read_seq(view: &dyn View, stream: ChannelId, user: u64, marks: &ReadMarks) -> Read<u64> {
     let read = covered(view, stream, marks)?;
-    let is_read = |row: &rows::Message| row.sender == user || row.id <= mark_of(marks, site_bits(row.id));
+    let is_read =
+        |row: &rows::Message| row.sender == user || row.is_stub() || row.id <= mark_of(marks, site_bits(row.id));
     Ok(read + window(view, stream, Some(read + 1))?.iter().take_while(|(_, row)| is_read(row)).count() as u64)
 }
 
@@ -171,14 +184,21 @@ fn covered(view: &dyn View, stream: ChannelId, marks: &ReadMarks) -> Read<u64> {
     let mut read = view.row::<rows::ChannelHead>(Key::ChannelHead(stream))?.map_or(0, |head| head.last_seq);
     for &Origin { site, id, .. } in scope(view, stream.0)?.origins.iter().filter(|origin| origin.id > mark(origin.site))
     {
-        let near = window(view, stream, anchor(view, stream, site, [0, mark(site)], Direction::Down)?)?;
-        let unread = match near.iter().find(|(_, row)| site_bits(row.id) == site && row.id > mark(site)) {
-            Some((seq, _)) => Some(*seq),
-            None => anchor(view, stream, site, [mark(site) + 1, id], Direction::Up)?,
+        let first_unread = |anchor| {
+            let is_unread = |row: &rows::Message| site_bits(row.id) == site && row.id > mark(site) && !row.is_stub();
+            Read::Ok(window(view, stream, anchor)?.iter().find(|(_, row)| is_unread(row)).map(|(seq, _)| *seq))
         };
-        read = read.min(unread.map_or(0, |seq| seq - 1));
+        let unread = match first_unread(anchor(view, stream, site, [0, mark(site)], Direction::Down)?)? {
+            Some(seq) => Some(seq),
+            None => match anchor(view, stream, site, [mark(site) + 1, id], Direction::Up)? {
+                Some(seq) if !floor::is_purged(view, (stream, seq))? => Some(seq),
+                Some(seq) => first_unread(Some(seq))?.or(Some(seq + SITE_ANCHOR_MESSAGES)),
+                None => None,
+            },
+        };
+        read = read.min(unread.map_or(read, |seq| seq - 1));
     }
-    Ok(read)
+    Ok(read.max(floor::first_seq(view, stream)? - 1))
 }
 
 /// Whether everything after `seq` came from one site. If a user then sends a message there, other sites infer that the user has read it

@@ -29,6 +29,8 @@ pub(super) struct Ledger<'c, 'a> {
     pub(super) rezoned: Vec<Name>,
     /// The packet has brought back a write of this site, which shows that it was restored.
     pub(super) has_regained: bool,
+    /// Erased scopes that this site may hold again.
+    pub(super) regained: Vec<u64>,
     initial: Site,
     control: Vec<Item>,
     chat: Vec<Item>,
@@ -49,6 +51,7 @@ impl<'c, 'a> Ledger<'c, 'a> {
             source_row: 0,
             rezoned,
             has_regained: false,
+            regained: Vec::new(),
             initial: site,
             control,
             chat,
@@ -151,7 +154,7 @@ impl<'c, 'a> Ledger<'c, 'a> {
                 self.site.branches |= if is_branch { mask } else { 0 };
             }
             Kind::SiteRemoved => self.site.removed |= mask,
-            Kind::Zone | Kind::Placement | Kind::Participants => {}
+            Kind::Zone | Kind::Placement | Kind::Participants if name.scope == super::name::ORGANISATION => {}
             _ => return,
         }
         self.rezoned.push(name.clone());
@@ -237,6 +240,11 @@ impl<'c, 'a> Ledger<'c, 'a> {
     /// Writes the journal rows of this entry.
     pub(super) fn finish(mut self) -> Ruled<()> {
         zones::settle(&mut self)?;
+        for scope in std::mem::take(&mut self.regained) {
+            for peer in super::numbers(self.site.peers() & zones::holders(self.view(), &self.site, scope)?) {
+                self.change_peer(peer, |row| row.repairs.extend((!row.repairs.contains(&scope)).then_some(scope)))?;
+            }
+        }
         let audited = self.ctx.changes.writes().iter().rfind(|write| matches!(write.key, Key::Audit(_)));
         if let Some(Value::Audit(row)) = audited.and_then(|write| write.after.clone()) {
             let index = self.ctx.index;

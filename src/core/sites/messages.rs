@@ -60,7 +60,12 @@ pub(super) fn value(view: &dyn View, (id, seq): Place, row: &rows::Message, plai
     (value.files, value.transcript, value.addition) = (files, transcript, addition);
     if let Some(extras) = extras {
         let forwarded = extras.forwarded.map(|from| rows::Forwarded { channel: 0, seq: 0, ..from });
-        let quote = index::id_at(view, (id, extras.quote))?;
+        let mut quote = index::id_at(view, (id, extras.quote))?;
+        if quote == 0 && extras.quote > 0 {
+            // A purge has rewritten the quote and removed its stub between the two reads.
+            quote =
+                index::id_at(view, (id, view.row::<rows::Extras>(Key::Extras(id, seq))?.unwrap_or_default().quote))?;
+        }
         value.extras = Some(rows::Extras { quote, forwarded, confirmed: 0, ..extras });
     }
     Ok(value)
@@ -90,8 +95,14 @@ pub(super) fn with_more(view: &dyn View, id: ChannelId, first: u64, last: u64) -
     Ok(found)
 }
 
-/// The facts of a range of messages.
-pub(super) fn facts(view: &dyn View, stream: &Name, (id, first): Place, last: u64, plain: bool) -> Read<Vec<Fact>> {
+/// The facts of a range of messages, each with its `seq`. Stubs have none.
+pub(super) fn facts(
+    view: &dyn View,
+    stream: &Name,
+    (id, first): Place,
+    last: u64,
+    plain: bool,
+) -> Read<Vec<(u64, Fact)>> {
     let rows = if first == last {
         Vec::from_iter(view.row(Key::Message(id, first))?.map(|row| (Key::Message(id, first), row)))
     } else {
@@ -100,9 +111,9 @@ pub(super) fn facts(view: &dyn View, stream: &Name, (id, first): Place, last: u6
     let more = if plain || rows.is_empty() { BTreeSet::new() } else { with_more(view, id, first, last)? };
     let fact = |(key, row): &(Key, std::sync::Arc<rows::Message>)| {
         let (seq, name) = (key.rank() as u64, Name { id: row.id, ..stream.clone() });
-        Ok(Fact { cell: cell(view, &name, (id, seq), row, !more.contains(&seq))?, name, begins_fill: false })
+        Ok((seq, Fact { cell: cell(view, &name, (id, seq), row, !more.contains(&seq))?, name, begins_fill: false }))
     };
-    rows.iter().map(fact).collect()
+    rows.iter().filter(|(_, row)| !row.is_stub()).map(fact).collect()
 }
 
 pub(super) fn export_new(ledger: &mut Ledger<'_, '_>, place: Place, row: &rows::Message, plain: bool) -> Ruled<()> {
@@ -183,7 +194,11 @@ fn insert(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, name: &Name, cell:
     let Some(content) = values::decode::<MessageValue>(&cell.latest()) else { return Ok(true) };
     let plain = content.files.is_empty() && content.extras.is_none() && content.addition.is_none();
     let is_changed = !cell.is_initial();
+    let stub = if name.root == 0 { index::find(ledger.view(), ChannelId(name.scope), name.id)? } else { None };
     let Some((place, row)) = show::messages::insert(ledger, name, content, is_changed)? else { return Ok(false) };
+    if let Some(stub) = stub {
+        super::expiry::replace_stub(ledger, place, stub)?;
+    }
     let is_stray = ledger.add_message(name, place, name.digest(cell), plain)?;
     if is_changed {
         ledger.store(name, cell, cell.clone())?;
@@ -199,7 +214,9 @@ fn insert(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, name: &Name, cell:
         {
             let twin = index::id_at(ledger.view(), (place.0, sent.seq))?;
             // A site that sent both in order has judged them to be two messages.
-            if is_stray || site_bits(twin) != site_bits(row.id) {
+            if (is_stray || site_bits(twin) != site_bits(row.id))
+                && !crate::retention::floor::is_purged(ledger.view(), (place.0, sent.seq))?
+            {
                 // The copy that people have gone on with stays: a page's resend, but the punctual one of a scheduled message.
                 let (earlier, later) = (twin.min(row.id), twin.max(row.id));
                 let (kept, hidden) =

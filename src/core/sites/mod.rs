@@ -9,6 +9,9 @@ mod branch;
 pub mod cells;
 pub mod commands;
 pub mod conflicts;
+pub mod eviction;
+pub mod evidence;
+pub mod expiry;
 mod export;
 mod fields;
 pub mod files;
@@ -30,6 +33,7 @@ pub(crate) mod presses;
 pub mod profile;
 pub mod receive;
 pub mod restored;
+pub mod retention;
 pub mod row;
 pub mod safe;
 #[cfg(any(test, feature = "test-support"))]
@@ -50,7 +54,7 @@ pub(crate) use admin::run;
 pub use admin::{invitation, next_number};
 pub(crate) use export::{export, export_to_zone};
 pub use holdfast_cells::{Cell, Stamp, Version};
-pub(crate) use ids::{DERIVED, direct_id, entry_id, has_returned, thread_id, unix_ms};
+pub(crate) use ids::{DERIVED, direct_id, entry_id, has_returned, site_bits, thread_id, unix_ms};
 pub use index::find as find_message;
 pub use takeover::{is_home, is_responsible};
 

@@ -39,6 +39,24 @@ pub enum Mutation {
     FoldDeletes,
     /// A branch may write anything.
     TrustBranch,
+    /// A floor has no time, so every lower ID has expired.
+    FloorById,
+    /// A reply to an expired message, or a quote of one, leaves a hole.
+    ExpiredIsMissing,
+    /// Facts below the floor are merged.
+    ExpiredReturns,
+    /// Digests are exchanged during a purge.
+    DigestWhilePurging,
+    /// A purge does not wait for the rest of the control lane.
+    PurgeEarly,
+    /// A received version that is not shown is not preserved.
+    DropEvidence,
+    /// Of concurrent policies or holds, the later one applies.
+    LatestRetentionWins,
+    /// Any reading of the clock is plausible.
+    TrustClock,
+    /// A scope outside the zone is erased before a holder has confirmed it.
+    EvictUnconfirmed,
 }
 
 #[cfg(feature = "test-support")]
@@ -49,12 +67,12 @@ thread_local! {
 
 impl Mutation {
     #[cfg(feature = "test-support")]
-    pub(super) fn is_on(self) -> bool {
+    pub(crate) fn is_on(self) -> bool {
         BROKEN.get() == Some(self)
     }
 
     #[cfg(not(feature = "test-support"))]
-    pub(super) const fn is_on(self) -> bool {
+    pub(crate) const fn is_on(self) -> bool {
         false
     }
 }

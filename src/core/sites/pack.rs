@@ -14,7 +14,8 @@ use super::{Read, bit, branch, cells, index, messages, own, peer, zones};
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::{PAGE_CHUNK_ROWS, SITE_PACK_MESSAGES, SITE_SCOPES_LISTED_MAX};
-use crate::rows::Reference;
+use crate::retention::floor;
+use crate::rows::{ChannelHead, Reference};
 use crate::view::{Direction, View, ViewExt};
 
 /// What passing over an item or a scope counts as, in bytes. It bounds the work for a packet with few facts.
@@ -116,7 +117,11 @@ pub fn add_digests(view: &dyn View, peer: u32, first: u64, packet: &mut Packet) 
     let both = bit(site.number) | bit(peer);
     for (key, row) in &rows {
         if packet.upto.covers(row.changed) && row.holders.is_some_and(|holders| holders.mask(&site) & both == both) {
-            packet.digests.push(ScopeDigest { scope: key.rank() as u64, digest: row.digest });
+            let scope = key.rank() as u64;
+            // Read again, because a purge may have ended since.
+            if !super::expiry::is_purging(view, scope)? && index::scope(view, scope)?.digest == row.digest {
+                packet.digests.push(ScopeDigest { scope, digest: row.digest });
+            }
         }
     }
     Ok(rows.last().filter(|_| rows.len() == SITE_SCOPES_LISTED_MAX).map_or(0, |(key, _)| key.rank() as u64))
@@ -185,6 +190,7 @@ impl<'a> Reader<'a> {
         // Other scopes depend on the organisation's rows, so those keep their place.
         let of_scope =
             row.filled.get(&self.peer.into()).filter(|_| scope != ORGANISATION && !Mutation::NoSince.is_on());
+        let is_sent = is_sent && !super::eviction::has_started(self.view, scope)?;
         let found = is_sent.then(|| self.state.filled.max(of_scope.copied().unwrap_or(0)));
         self.scopes.insert(scope, found);
         Ok(found)
@@ -252,17 +258,19 @@ impl<'a> Reader<'a> {
 
     /// Adds a range of messages. Returns the next `seq` if they do not all fit.
     fn messages(&mut self, name: &Name, stream: ChannelId, mut seq: u64, last: u64, plain: bool) -> Read<Option<u64>> {
+        let head = || Read::Ok(self.view.row::<ChannelHead>(Key::ChannelHead(stream))?.unwrap_or_default().last_seq);
+        let last = if last == u64::MAX { head()? } else { last };
         while seq <= last {
             let end = last.min(seq + SITE_PACK_MESSAGES - 1);
-            for fact in messages::facts(self.view, name, (stream, seq), end, plain)? {
+            for (at, fact) in messages::facts(self.view, name, (stream, seq), end, plain)? {
                 if self.room == 0 {
-                    return Ok(Some(seq));
+                    return Ok(Some(at));
                 }
                 self.push(fact)?;
-                seq += 1;
+                seq = at + 1;
             }
             if seq <= end {
-                break;
+                seq = floor::first_seq(self.view, stream)?.max(end + 1);
             }
         }
         Ok(None)

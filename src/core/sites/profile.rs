@@ -31,6 +31,9 @@ pub struct Profile {
     /// The local functions that it uses. Version 0.2 does not publish them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub functions: Option<super::local::Inventory>,
+    /// Its state of retention and holds, once they are used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retention: Option<super::retention::SiteReport>,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {
@@ -55,6 +58,16 @@ pub fn of(view: &dyn View, site: u32) -> Read<Profile> {
 /// The profiles of the other sites that have not been removed.
 pub fn of_peers(view: &dyn View) -> Read<Vec<Profile>> {
     numbers(own(view)?.map_or(0, |site| site.peers())).map(|site| of(view, site)).collect()
+}
+
+/// The sites that still run version 0.2. A site behind a one-way link has no profile here, and is not listed.
+pub fn outdated_sites(view: &dyn View) -> Read<Vec<u32>> {
+    let mut found = Vec::new();
+    for peer in numbers(own(view)?.map_or(0, |site| site.peers())) {
+        let profile = of(view, peer)?;
+        found.extend((!profile.annexes && profile != Profile::default()).then_some(peer));
+    }
+    Ok(found)
 }
 
 /// Whether this site may write audit copies and superseded texts. Version 0.2 would refuse them from a branch.

@@ -9,6 +9,7 @@ use super::name::{Home, Kind, Lane, Name, ORGANISATION};
 use super::packet::{Fact, Packet, Position, Receipt};
 use super::row::{Item, Reached, Site, SitePeer, Source};
 use super::{Cell, Read, audit_copies, branch, cells, index, journal, messages, peer, show, superseded, zones};
+use super::{evidence, expiry};
 use crate::chat::Ruled;
 use crate::chat::messages::SentRings;
 use crate::ids::ChannelId;
@@ -188,7 +189,7 @@ fn has_prerequisites(view: &dyn View, name: &Name) -> Read<bool> {
         Kind::Copy | Kind::Duplicate | Kind::Reaction | Kind::Pin | Kind::Saved | Kind::Confirmation => {
             index::message_of(view, name)?.is_some()
         }
-        _ if name.root != 0 => index::find(view, ChannelId(name.scope), name.root)?.is_some(),
+        _ if name.root != 0 => expiry::reference(view, name.scope, ChannelId(name.scope), name.root)?.is_some(),
         _ => view.get(&Key::Channel(ChannelId(name.scope)))?.is_some(),
     })
 }
@@ -228,7 +229,7 @@ fn of_branch(
         Some(own) if has_prerequisites(view, name)? && !branch::may_write(view, site, branch, name, &own)? => {
             // A fill repeats what users did who have left the branch since.
             let held = messages::current(view, name)?;
-            if held.join(&own, name.kind().merge()) != held {
+            if held.join(&own, name.kind().merge()) != held && !expiry::has_expired(view, name, &own.latest())? {
                 (state.dropped, state.dropped_ms) = (state.dropped + 1, ledger.ctx.now_ms);
             }
             Ok(None)
@@ -245,11 +246,16 @@ fn merge(
     cell: &Cell,
     arrivals: &mut Arrivals,
 ) -> Ruled<bool> {
-    match name.kind() {
-        _ if !has_prerequisites(ledger.view(), name)? => Ok(false),
-        Kind::Message => messages::receive(ledger, rings, name, cell),
-        _ => merge_cell(ledger, name, cell, arrivals).map(|()| true),
+    let is_applied = match name.kind() {
+        _ if expiry::has_expired(ledger.view(), name, &cell.latest())? && !Mutation::ExpiredReturns.is_on() => true,
+        _ if !has_prerequisites(ledger.view(), name)? => false,
+        Kind::Message => messages::receive(ledger, rings, name, cell)?,
+        _ => merge_cell(ledger, name, cell, arrivals).map(|()| true)?,
+    };
+    if is_applied {
+        evidence::preserve_hidden(ledger, name, cell)?;
     }
+    Ok(is_applied)
 }
 
 fn merge_cell(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &Cell, arrivals: &mut Arrivals) -> Ruled<()> {
@@ -354,6 +360,7 @@ impl Exchange {
             let (scope, ours, state) = (theirs.scope, index::scope(view, theirs.scope)?, &mut self.state);
             let is_pending = [&holes, &packet.receipt.fills, &state.repairs].iter().any(|list| list.contains(&scope));
             if is_pending
+                || expiry::is_purging(view, scope)?
                 || !seen.covers(ours.changed) && !Mutation::StaleDigest.is_on()
                 || zones::holders(view, &self.site, scope)? & both != both
             {

@@ -109,7 +109,7 @@ pub(super) fn whole_of(name: &Name) -> Option<Name> {
 
 /// Whether admins see the changes and conflicts of this cell. Those of user groups have audit records of their own.
 pub(super) fn is_listed(name: &Name) -> bool {
-    super::groups::key_of(name).is_none()
+    super::groups::key_of(name).or_else(|| super::retention::key_of(name)).is_none()
         && whole_of(name)
             .is_none_or(|whole| !matches!(whole.kind(), Kind::DirectoryLink | Kind::OpenBot | Kind::Notifications))
 }

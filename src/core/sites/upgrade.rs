@@ -44,9 +44,10 @@ pub(super) fn run(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
 fn show_fields(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>> {
     for _ in 0..PAGE_CHUNK_ROWS {
         let Some(scope) = verify::next_scope(ledger.view(), first)? else { return Ok(None) };
+        show::all(ledger, scope, super::retention::FLOOR)?;
         for field in cells::of_kind(ledger.view(), scope, Kind::Setting)? {
-            if super::groups::key_of(&field.name).is_some() {
-                super::groups::show(ledger, &field.name)?;
+            if super::groups::key_of(&field.name).or_else(|| super::retention::key_of(&field.name)).is_some() {
+                show::cell(ledger, &field.name)?;
                 let (slot, _) = cells::locate(ledger.view(), &field.name)?;
                 conflicts::update(ledger, &field.name, slot, &field.cell)?;
             }
@@ -64,7 +65,7 @@ fn show_fields(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>
 
 fn index_copies(ledger: &mut Ledger<'_, '_>, first: u64) -> Ruled<Option<u64>> {
     let page = cells::page(ledger.view(), audit_copies::SCOPE, first, u64::MAX)?;
-    page.iter().try_for_each(|(_, row)| audit_copies::show(ledger, &row.name))?;
+    page.iter().try_for_each(|(_, row)| show::cell(ledger, &row.name))?;
     Ok(page.get(PAGE_CHUNK_ROWS - 1).map(|(slot, _)| slot + 1))
 }
 

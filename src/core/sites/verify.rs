@@ -47,10 +47,12 @@ pub fn visit(view: &dyn View, scope: u64, mut each: impl FnMut(Fact) -> Ruled<()
         view.rows::<Reference>(Key::ThreadAt(id, 0)..=Key::ThreadAt(id, u64::MAX), Direction::Up, usize::MAX)?;
     for stream in std::iter::once(id).chain(threads.iter().map(|(_, row)| ChannelId(row.id))) {
         let name = index::name_in(view, Kind::Message, stream)?;
-        for first in (1..=crate::chat::head(view, stream)?.last_seq).step_by(SITE_PACK_MESSAGES as usize) {
+        for first in (crate::retention::floor::first_seq(view, stream)?..=crate::chat::head(view, stream)?.last_seq)
+            .step_by(SITE_PACK_MESSAGES as usize)
+        {
             messages::facts(view, &name, (stream, first), first + SITE_PACK_MESSAGES - 1, false)?
                 .into_iter()
-                .try_for_each(&mut each)?;
+                .try_for_each(|(_, fact)| each(fact))?;
         }
     }
     let mut first = Kind::Message.slots().end() + 1;
@@ -81,7 +83,7 @@ pub fn check(view: &dyn View, site: &Site, scope: u64) -> Ruled<Verdict> {
         }
         Ok(())
     })?;
-    verdict.is_busy = index::scope(view, scope)?.changed != stored.changed;
+    verdict.is_busy = index::scope(view, scope)? != stored || view.get(&Key::PurgeDue(scope))?.is_some();
     Ok(verdict)
 }
 

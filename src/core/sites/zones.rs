@@ -181,6 +181,7 @@ pub(super) fn settle(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
             }
             numbers(new & !old & site.peers()).for_each(|peer| gained.entry(peer).or_default().push(scope));
             if (old ^ new) & bit(site.number) != 0 {
+                super::eviction::cancel(ledger, scope)?;
                 show::access(ledger, scope)?;
             } else {
                 show::all(ledger, scope, Kind::Plan)?;

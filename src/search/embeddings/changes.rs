@@ -44,7 +44,8 @@ impl Changes {
                 && channels.contains(&message.root.as_ref().map_or(message.channel_id, |root| root.channel_id))
             {
                 self.note((message.channel_id, message.seq));
-            } else if let Event::MessageImported { channel, stream, seq, .. } = published.event
+            } else if let Event::MessageImported { channel, stream, seq, .. }
+            | Event::MessagePurged { channel, stream, seq, .. } = published.event
                 && channels.contains(&channel)
             {
                 self.note((stream, seq));

@@ -112,8 +112,14 @@ impl Deletions {
             event["message"]["version"] = version;
         }
         if let Some(left) = quoted.filter(|_| own.is_none()) {
-            let quote =
-                Quote { seq: left.seq, sender_id: left.sender_id, body: String::new(), file: None, deleted: true };
+            let quote = Quote {
+                seq: left.seq,
+                sender_id: left.sender_id,
+                body: String::new(),
+                file: None,
+                deleted: true,
+                expired: left.expired,
+            };
             event["message"]["quote"] = serde_json::to_value(quote).ok()?;
         }
         Some(encode(&event))
@@ -166,6 +172,26 @@ impl Ring {
         let place = (left.channel_id, left.seq);
         self.deletions.by_place.insert(place, (pos, left.clone()));
         self.deletions.in_order.push_back((pos, place));
+    }
+
+    /// Keeps the texts of purged messages out of resumed events.
+    pub(super) fn note_purges(&mut self, events: &[Published]) {
+        let place = |one: &Published| match one.event {
+            Event::MessagePurged { stream, seq, id, .. } => Some(((stream, seq), (one.pos, one.at_ms, id))),
+            _ => None,
+        };
+        let mut purged: HashMap<_, _> = events.iter().filter_map(place).collect();
+        let Some((low, high)) = purged.keys().min().copied().zip(purged.keys().max().copied()) else { return };
+        let subjects = self.kept.iter().filter_map(|(kept, _)| kept.subject);
+        let places = subjects.flat_map(|one| [(one.stream, one.seq), (one.stream, one.quoted_seq)]);
+        let shown: Vec<_> = places
+            .filter(|place| (low..=high).contains(place))
+            .filter_map(|place| purged.remove_entry(&place))
+            .collect();
+        for ((stream, seq), (pos, deleted_ms, id)) in shown {
+            let stub = holdfast_core::rows::Message { id, deleted_ms, ..Default::default() };
+            self.note_deletion(pos, &Message::of(stream, seq, &stub));
+        }
     }
 
     pub(super) fn push(&mut self, kept: Kept) {

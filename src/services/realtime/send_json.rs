@@ -37,6 +37,7 @@ pub(super) fn write_event(out: &mut Vec<u8>, event: &Event, pos: u64) {
             everybody: None,
             receipt: None,
             reactions,
+            expired: false,
             pinned: false,
             saved: false,
         } = message

@@ -259,6 +259,10 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
     if let Some(Command::Assistant(command)) = &envelope.command {
         return command.fits_the_reserve();
     }
+    if let Some(Command::Retention(command)) = &envelope.command {
+        // Deletions go on while the disk is full, so holds must too.
+        return matches!(command.action, Some(holdfast_core::retention::commands::Action::Hold(_)));
+    }
     if let Some(Command::App(app)) = &envelope.command {
         return app.revokes() || app.signs_in();
     }

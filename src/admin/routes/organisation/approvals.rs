@@ -9,13 +9,18 @@ use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{Reply, senders};
 use holdfast_core::compliance::commands::{Action, ApprovalRequest};
 use holdfast_core::compliance::row::{self, ApprovalState, ApprovalSubject};
+use holdfast_core::compliance::terms::Terms;
 use holdfast_core::compliance::{approvals, independence};
 use holdfast_core::ids::UserId;
 use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::view::View;
+use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+
+use crate::routes::compliance::holds::HoldSubject;
+use crate::routes::compliance::retention::RetentionTerms;
 
 /// A request that takes two admins. Times are Unix milliseconds.
 #[derive(Serialize, ToSchema)]
@@ -45,11 +50,38 @@ pub(crate) struct Approval {
     decided_ms: Option<u64>,
     /// The deadline for the decision, and then for the use.
     expires_ms: u64,
+    /// What exactly it allows. Absent for an export of everything.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    terms: Option<ApprovalTerms>,
+    /// It is pending, and the organisation's only admin can approve it without a second person.
+    may_approve_alone: bool,
+}
+
+/// The details of a request. Only the field of its subject is present.
+#[derive(Default, Serialize, ToSchema)]
+pub(crate) struct ApprovalTerms {
+    /// The shorter periods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retention: Option<RetentionTerms>,
+    /// The hold to release.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    hold_release: Option<HoldSubject>,
+}
+
+impl ApprovalTerms {
+    fn of(view: &dyn View, terms: &Terms) -> Result<Self, ApiError> {
+        let mut shown = Self::default();
+        match terms {
+            Terms::Retention(change) => shown.retention = Some(RetentionTerms::of(view, *change)?),
+            Terms::HoldRelease(id) => shown.hold_release = Some(HoldSubject::of_hold(view, *id)?),
+        }
+        Ok(shown)
+    }
 }
 
 impl Approval {
     fn of(view: &dyn View, row: &row::Approval) -> Result<Self, ApiError> {
-        let decider = (row.decider != 0).then_some(UserId(row.decider));
+        let decider = (row.decided_ms != 0).then_some(UserId(row.decider));
         Ok(Self {
             id: row.id.to_string(),
             subject: row.subject(),
@@ -62,6 +94,10 @@ impl Approval {
             decider_name: decider.map(|id| senders::name(view, id)).transpose()?,
             decided_ms: decider.map(|_| row.decided_ms),
             expires_ms: row.expires_ms,
+            terms: row.terms.as_ref().map(|terms| ApprovalTerms::of(view, terms)).transpose()?,
+            may_approve_alone: row.state_at(now_ms()) == ApprovalState::Pending
+                && row.subject().allows_sole_admin()
+                && approvals::has_sole_admin(view)?,
         })
     }
 
@@ -107,14 +143,29 @@ pub(crate) async fn create(
     Admin(caller): Admin,
     Json(body): Json<ApprovalCreate>,
 ) -> Result<(StatusCode, axum::Json<Approval>), ApiError> {
-    let reason = body.reason.trim().to_owned();
+    if body.subject != ApprovalSubject::Export {
+        return Err(
+            ApiError::invalid_body("this subject is requested through its own route".to_owned()).with_field("subject")
+        );
+    }
+    Ok((StatusCode::CREATED, axum::Json(request(&app, caller, &body.reason, None).await?)))
+}
+
+/// Creates a request. One without terms is for an export of everything.
+pub(crate) async fn request(
+    app: &App,
+    caller: Caller,
+    reason: &str,
+    terms: Option<Terms>,
+) -> Result<Approval, ApiError> {
+    let reason = reason.trim().to_owned();
     if !(1..=APPROVAL_REASON_CHARS_MAX).contains(&reason.chars().count()) {
         let detail = format!("reason must have 1 to {APPROVAL_REASON_CHARS_MAX} characters");
         return Err(ApiError::invalid_body(detail).with_field("reason"));
     }
-    let reply =
-        app.act(caller, Action::Request(ApprovalRequest { subject: body.subject.into(), reason }).into()).await?;
-    Ok((StatusCode::CREATED, Approval::find(&app, expect_reply!(reply, Reply::Approval(id) => id)?)?))
+    let subject = terms.as_ref().map_or(ApprovalSubject::Export, Terms::subject).into();
+    let reply = app.act(caller, Action::Request(ApprovalRequest { subject, reason, terms }).into()).await?;
+    Ok(Approval::find(app, expect_reply!(reply, Reply::Approval(id) => id)?)?.0)
 }
 
 /// The second admin's decision.

@@ -1,7 +1,7 @@
 //! Settings, directories, email and the audit log.
 
 pub(crate) mod admin_channels;
-mod approvals;
+pub(crate) mod approvals;
 pub(crate) mod audit;
 pub(crate) mod directories;
 pub(crate) mod email;

@@ -6,6 +6,7 @@ pub(crate) mod groups;
 pub(crate) mod member_order;
 pub(crate) mod members;
 pub(crate) mod read_marks;
+pub mod retention;
 pub(crate) mod sidebar;
 pub(crate) mod unread;
 
@@ -16,6 +17,7 @@ use crate::{App, routes};
 /// The routes of this area, with their OpenAPI description if `DESCRIBED`.
 pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
+        .routes(routes!(retention::rule))
         .routes(routes!(channels::own, channels::create))
         .routes(routes!(channels::browse))
         .routes(routes!(channels::direct))

@@ -9,6 +9,7 @@ use holdfast_core::event::{Message, Root};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
+use holdfast_core::retention::floor;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use holdfast_services::actions::mentions::{ChosenMention, Text};
@@ -51,6 +52,9 @@ pub(crate) struct MessagePage {
     items: Vec<Message>,
     /// The newest message's `seq` in the channel.
     last_seq: u64,
+    /// The lowest `seq`; everything below it has expired. Absent: 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    first_seq: Option<u64>,
     /// There are older ones.
     has_before: bool,
     /// There are newer ones.
@@ -60,26 +64,29 @@ pub(crate) struct MessagePage {
 }
 
 /// The first and last `seq` of the page that was asked for.
-fn window(params: &MessageParams, last_seq: u64, limit: u64) -> Result<(u64, u64), ApiError> {
+fn window(params: &MessageParams, (first_seq, last_seq): (u64, u64), limit: u64) -> Result<(u64, u64), ApiError> {
     let (first, last) = match (params.before, params.after, params.around) {
         (None, None, None) => (last_seq.saturating_sub(limit - 1), last_seq),
         (Some(before), None, None) => {
             let last = before.saturating_sub(1).min(last_seq);
             (last.saturating_sub(limit - 1), last)
         }
-        (None, Some(after), None) => (after.saturating_add(1), after.saturating_add(limit).min(last_seq)),
+        (None, Some(after), None) => {
+            let after = after.max(first_seq - 1);
+            (after.saturating_add(1), after.saturating_add(limit).min(last_seq))
+        }
         (None, None, Some(around)) => {
-            let last = around.saturating_add(limit / 2).min(last_seq);
+            let last = around.max(first_seq - 1).saturating_add(limit / 2).min(last_seq);
             (last.saturating_sub(limit - 1), last)
         }
         _ => return Err(ApiError::invalid_query("give only one of before, after and around".to_owned())),
     };
-    Ok((first.max(1), last))
+    Ok((first.max(first_seq), last))
 }
 
 /// The `seq` of the first message at or after a time; the newest, when all are older. They stand in the order in which they came.
 fn first_at(view: &impl View, (id, last_seq): (ChannelId, u64), at_ms: u64) -> Result<u64, ViewError> {
-    let (mut first, mut last) = (1, last_seq.max(1));
+    let (mut first, mut last) = (floor::first_seq(view, id)?, last_seq.max(1));
     while first < last {
         let middle = first + (last - first) / 2;
         let row = view.row::<rows::Message>(Key::Message(id, middle))?;
@@ -119,7 +126,8 @@ pub(crate) async fn page(
             return Err(ApiError::invalid_query("give only one of around, around_ms and around_id".to_owned()));
         }
     }
-    let (first, last) = window(&params, last_seq, limit as u64)?;
+    let first_seq = floor::first_seq(app.node.projection(), id)?;
+    let (first, last) = window(&params, (first_seq, last_seq), limit as u64)?;
     let mut items = Vec::new();
     if first <= last {
         let range = Key::Message(id, first)..=Key::Message(id, last);
@@ -132,10 +140,11 @@ pub(crate) async fn page(
         add_files(&app, (id, first, last), &mut items)?;
         marks::add(app.node.projection(), (id, user.id()), &mut items)?;
     }
-    let has_before = items.first().is_some_and(|message| message.seq > 1);
+    let has_before = items.first().is_some_and(|message| message.seq > first_seq);
     let has_after = items.last().is_some_and(|message| message.seq < last_seq);
     let is_large = items.iter().map(|message| message.body.len()).sum::<usize>() > limits::LARGE_ANSWER_BYTES;
-    let page = MessagePage { items, last_seq, has_before, has_after, pos };
+    let page =
+        MessagePage { items, last_seq, first_seq: (first_seq > 1).then_some(first_seq), has_before, has_after, pos };
     if is_large { app.encode(page).await } else { page::json(&page) }
 }
 
@@ -329,7 +338,7 @@ mod tests {
     fn windows_stay_inside_the_channel() {
         let ask = |before, after, around| {
             let params = MessageParams { before, after, around, around_ms: None, around_id: None, limit: None };
-            window(&params, 100, 10).unwrap()
+            window(&params, (1, 100), 10).unwrap()
         };
         assert_eq!(ask(None, None, None), (91, 100));
         assert_eq!(ask(Some(91), None, None), (81, 90));
@@ -347,6 +356,6 @@ mod tests {
             around_id: None,
             limit: None,
         };
-        assert!(window(&both, 100, 10).is_err());
+        assert!(window(&both, (1, 100), 10).is_err());
     }
 }

@@ -23,6 +23,10 @@ pub struct Quote {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub deleted: bool,
+    /// It has expired. It then also counts as deleted, and has no sender. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub expired: bool,
 }
 
 /// Where a forwarded message comes from. The conversation is not told: not everybody who reads it may know of that.

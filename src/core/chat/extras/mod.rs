@@ -21,6 +21,7 @@ use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
 use crate::refusal::{RefusalCode, RuleError};
+use crate::retention::floor;
 use crate::rows::{self, Everybody, Role};
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -81,6 +82,9 @@ pub(crate) fn attach(
     (stream, extras): (&Stream, &rows::Extras),
 ) -> Ruled<rows::Extras> {
     let mut extras = extras.clone();
+    if extras.quote > 0 && floor::is_purged(&ctx.changes, (place.0, extras.quote))? {
+        extras.quote = 0;
+    }
     if let Some(calls) = &mut extras.calls {
         *calls = call(ctx, (place, ctx.id), (stream, calls))?;
     }
@@ -298,6 +302,10 @@ pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: 
 
 /// The message that another one quotes, in short.
 fn quoted(view: &(impl View + ?Sized), place: (ChannelId, u64)) -> Result<Option<Box<event::Quote>>, ViewError> {
+    if floor::is_expired_reference(place.1) {
+        let (sender_id, body) = (UserId(0), String::new());
+        return Ok(Some(Box::new(event::Quote { seq: 0, sender_id, body, file: None, deleted: true, expired: true })));
+    }
     let row = view.row::<rows::Message>(Key::Message(place.0, place.1))?;
     row.map(|row| in_short(view, place, &row).map(Box::new)).transpose()
 }
@@ -314,7 +322,14 @@ pub fn in_short(
     let body: String = row.body.chars().take(limits::QUOTE_CHARS_MAX).collect();
     let files = if body.is_empty() { view.row::<rows::Files>(Key::Files(id, seq))? } else { None };
     let file = files.and_then(|row| row.files.first().map(|file| file.name.clone()));
-    Ok(event::Quote { seq, sender_id: UserId(row.sender), body, file, deleted: row.deleted_ms > 0 })
+    Ok(event::Quote {
+        seq,
+        sender_id: UserId(row.sender),
+        body,
+        file,
+        deleted: row.deleted_ms > 0,
+        expired: row.is_stub(),
+    })
 }
 
 /// Adds it to messages in the order of a channel, as `reader` sees them.

@@ -89,12 +89,8 @@ pub fn check_ready(view: &dyn View) -> Ruled<()> {
     if site.indexing || site.catching_up {
         return Err(RefusalCode::SiteCatchingUp.into());
     }
-    for peer in sites::numbers(site.peers()) {
-        // A site behind a one-way link has no profile here.
-        let profile = sites::profile::of(view, peer)?;
-        if !profile.annexes && profile != Default::default() {
-            return Err(RefusalCode::ImportSiteTooOld.into());
-        }
+    if !sites::profile::outdated_sites(view)?.is_empty() {
+        return Err(RefusalCode::ImportSiteTooOld.into());
     }
     let own = own_mark(view)?;
     if view.row::<Reference>(Key::ImportSite)?.is_some_and(|mark| *mark != own) {

@@ -161,6 +161,8 @@ pub(crate) fn send(ctx: &mut Context<'_>, rings: &mut SentRings, command: &SendP
     };
     // First, or the files would count twice. A refusal below undoes it.
     remove(ctx, user, plan, &row)?;
+    let live_quote = |quote| if crate::retention::floor::is_expired_reference(quote) { 0 } else { quote };
+    let extras = extras.map(|extras| rows::Extras { quote: live_quote(extras.quote), ..extras });
     let message = SendMessage { body: row.body.clone(), files, extras, ..message };
     let unread = unread_marks(ctx, user, ChannelId(row.channel))?;
     let reply =

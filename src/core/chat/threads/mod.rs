@@ -19,6 +19,7 @@ use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits;
 use crate::refusal::RefusalCode;
+use crate::retention::floor;
 use crate::rows;
 use crate::view::{Direction, View, ViewError, ViewExt};
 
@@ -67,7 +68,8 @@ pub fn shown(view: &(impl View + ?Sized), id: ChannelId) -> Result<Option<event:
     let deleted = newest.iter().filter(|(_, reply)| reply.deleted_ms > 0);
     let deleted_seqs =
         deleted.filter_map(|(key, _)| if let Key::Message(_, seq) = key { Some(*seq) } else { None }).collect();
-    Ok(Some(event::Thread { id, last_seq: head.last_seq, last_ms: head.last_ms, people, deleted_seqs }))
+    let first_seq = floor::shown_first_seq(view, id)?;
+    Ok(Some(event::Thread { id, first_seq, last_seq: head.last_seq, last_ms: head.last_ms, people, deleted_seqs }))
 }
 
 /// The message that the thread with this id answers; `None`: it is a channel.
@@ -98,7 +100,9 @@ pub(crate) fn open_at(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64)) -> Rul
         return Err(RefusalCode::MessageNotFound.into());
     }
     let thread = create(ctx, (id, seq), root.id)?;
-    follow_from(ctx, (thread, UserId(root.sender)), 0)?;
+    if !root.is_stub() {
+        follow_from(ctx, (thread, UserId(root.sender)), floor::first_seq(&ctx.changes, thread)? - 1)?;
+    }
     Ok(Reply::Thread { id: thread, created: true })
 }
 
@@ -222,6 +226,7 @@ pub(crate) fn create(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), root: u
     let thread = ChannelId(crate::sites::thread_id(&ctx.changes, id, root)?.unwrap_or(ctx.id));
     ctx.changes.put(Key::Thread(thread), rows::Thread { channel: id.0, seq, people: Vec::new() })?;
     ctx.changes.put(Key::ThreadAt(id, seq), rows::Reference { id: thread.0 })?;
+    floor::start_thread(ctx, id, root, thread)?;
     let beside = marks::of_channel(&ctx.changes, id)?;
     marks::put_of_channel(ctx, id, rows::ChannelMarks { threads: beside.threads + 1, ..beside })?;
     Ok(thread)

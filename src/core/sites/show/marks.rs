@@ -131,7 +131,9 @@ pub(super) fn plan(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     plan.channel = stream.0;
     let quote = content.as_mut().and_then(|content| content.extras.as_mut()).map(|extras| &mut extras.quote);
     for message in quote.into_iter().chain([&mut plan.seq]).filter(|message| **message > 0) {
-        let Some(seq) = index::find(ledger.view(), stream, *message)? else { return Ok(()) };
+        let Some(seq) = crate::sites::expiry::reference(ledger.view(), name.scope, stream, *message)? else {
+            return Ok(());
+        };
         *message = seq;
     }
     // One site has a timer for it: where it was scheduled, as long as that site holds the channel.

@@ -11,6 +11,7 @@ use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::SITE_LATE_MS;
 use crate::rows::{self, Value};
+use crate::sites::expiry;
 use crate::sites::ids::{site_bits, unix_ms};
 use crate::sites::index::{self, Place};
 use crate::sites::ledger::Ledger;
@@ -25,7 +26,13 @@ pub(super) fn open_stream(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<Opt
         return Ok(Some(stream));
     }
     let channel = ChannelId(name.scope);
-    let Some(seq) = index::find(ledger.view(), channel, name.root)? else { return Ok(None) };
+    let seq = match index::find(ledger.view(), channel, name.root)? {
+        Some(seq) => seq,
+        None if expiry::is_below_floor(ledger.view(), name.scope, name.root)? => {
+            expiry::append_stub(ledger, channel, name.root)?
+        }
+        None => return Ok(None),
+    };
     threads::create(ledger.ctx, (channel, seq), name.root).map(Some)
 }
 
@@ -38,7 +45,7 @@ pub(in crate::sites) fn insert(
 ) -> Ruled<Option<(Place, Arc<rows::Message>)>> {
     let Some(id) = open_stream(ledger, name)? else { return Ok(None) };
     if let Some(extras) = content.extras.as_ref().filter(|extras| extras.quote > 0)
-        && index::find(ledger.view(), id, extras.quote)?.is_none()
+        && expiry::reference(ledger.view(), name.scope, id, extras.quote)?.is_none()
     {
         return Ok(None);
     }
@@ -130,7 +137,7 @@ fn set_content(
     let (old, mut new) = (extras::of_message(ledger.view(), place)?.unwrap_or_default(), extras.unwrap_or_default());
     new.confirmed = old.confirmed;
     if new.quote > 0 {
-        new.quote = index::find(ledger.view(), id, new.quote)?.unwrap_or(0);
+        new.quote = expiry::reference(ledger.view(), name.scope, id, new.quote)?.unwrap_or(0);
     }
     if *old != new {
         extras::restore(ledger.ctx, (place, row.id), &new)?;

@@ -28,6 +28,9 @@ pub(super) fn is_exact(kind: Kind) -> bool {
 /// Brings the rows of a cell up to date.
 pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     match name.kind() {
+        _ if super::retention::key_of(name).is_some() && has_fourth_rules(ledger.view())? => {
+            super::retention::show(ledger, name)
+        }
         _ if name.scope == audit_copies::SCOPE && has_fourth_rules(ledger.view())? => {
             Ok(audit_copies::show(ledger, name)?)
         }

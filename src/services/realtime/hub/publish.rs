@@ -95,7 +95,7 @@ impl State {
                     message.everybody == Some(rows::Everybody::Online) && !self.elsewhere.is_empty();
                 mentions_elsewhere || self.channels.contains_key(&message.heard_in())
             }
-            Event::MessageImported { .. } => false,
+            Event::MessageImported { .. } | Event::MessagePurged { .. } => false,
             _ => true,
         }
     }
@@ -206,9 +206,10 @@ impl EventSink for Hub {
             let frame = encode(&PassingEvent::History { history: histories.at(pos) });
             push_to(state.users.values().flatten().filter(|session| session.follows_history), &frame, wakes);
         }
+        state.ring.note_purges(events);
         let (mut count, mut has_changes, mut delivered) = (0, false, 0);
         for (at, published) in events.iter().enumerate() {
-            if matches!(published.event, Event::MessageImported { .. }) {
+            if matches!(published.event, Event::MessageImported { .. } | Event::MessagePurged { .. }) {
                 continue;
             }
             let (event, frame) = (&published.event, wanted[at].then(|| frames.slice(at..at + 1)));

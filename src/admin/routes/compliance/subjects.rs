@@ -1,0 +1,48 @@
+//! Finds the channels and people that a policy or a hold names.
+
+use holdfast_api::ApiError;
+use holdfast_api::routes::conversations::channels::refused;
+use holdfast_base::input::half_width;
+use holdfast_core::chat::senders;
+use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::keys::{Key, name_hash};
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows::{Channel, Reference};
+use holdfast_core::text;
+use holdfast_core::view::{View, ViewError, ViewExt};
+
+/// A channel by its ID, or a public one by its name.
+pub(crate) fn channel(view: &dyn View, typed: &str) -> Result<u64, ApiError> {
+    let name = text::line(typed);
+    if let Ok(id) = half_width(&name).parse()
+        && view.get(&Key::Channel(ChannelId(id)))?.is_some()
+    {
+        return Ok(id);
+    }
+    let found = view.row::<Reference>(Key::ChannelName(name_hash(name.trim_start_matches(['#', '＃']))))?;
+    let detail = || format!("there is no public channel {name}; name a private one by its ID");
+    found.map(|row| row.id).ok_or_else(|| refused(RefusalCode::ChannelNotFound).with_detail(detail()))
+}
+
+/// A user by ID or username.
+pub(crate) fn user(view: &dyn View, typed: &str) -> Result<u64, ApiError> {
+    let name = text::sign_in_name(typed);
+    if let Ok(id) = name.parse()
+        && view.get(&Key::User(UserId(id)))?.is_some()
+    {
+        return Ok(id);
+    }
+    let found = view.row::<Reference>(Key::Username(name_hash(name.trim_start_matches('@'))))?;
+    found
+        .map(|row| row.id)
+        .ok_or_else(|| refused(RefusalCode::UserNotFound).with_detail(format!("there is no user {name}")))
+}
+
+/// A channel's name, or the people of a conversation. Empty if this site does not hold it.
+pub(crate) fn channel_name(view: &dyn View, id: u64) -> Result<String, ViewError> {
+    let row = view.row::<Channel>(Key::Channel(ChannelId(id)))?.unwrap_or_default();
+    if !row.name.is_empty() {
+        return Ok(row.name.clone());
+    }
+    Ok(row.direct.iter().map(|user| senders::name(view, UserId(*user))).collect::<Result<Vec<_>, _>>()?.join(", "))
+}

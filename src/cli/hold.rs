@@ -1,0 +1,138 @@
+//! `holdfast hold`: legal holds.
+
+use clap::{Args, Subcommand};
+use holdfast_base::input::{day, time};
+use hyper::Method;
+use serde_json::{Value, json};
+
+use super::admin_client::AdminClient;
+use super::output::table;
+use super::retention::{approval_hint, date, items, text};
+use super::{CliError, Global, Output};
+
+const HOLDS: &str = "/api/v1/admin/holds";
+
+/// `holdfast hold …`
+#[derive(Clone, Debug, Args)]
+#[command(after_help = "\
+Examples:
+  holdfast hold place \"Case 12\" --user NAME --channel trading --from 2026-03
+  holdfast hold release ID --reason \"The case is closed\"")]
+pub struct HoldArgs {
+    #[command(subcommand)]
+    command: Option<HoldCommand>,
+}
+
+#[derive(Clone, Debug, Subcommand)]
+enum HoldCommand {
+    /// List the holds (the default)
+    List,
+    /// Preserve every version of the messages of some people or channels
+    Place {
+        /// The name of the matter
+        name: String,
+        /// Why
+        #[arg(long)]
+        reason: Option<String>,
+        #[command(flatten)]
+        scope: Scope,
+    },
+    /// Add people, channels or time to a hold
+    Extend {
+        /// The ID of the hold
+        id: u64,
+        #[command(flatten)]
+        scope: Scope,
+    },
+    /// Ask for the release of a hold
+    Release {
+        /// The ID of the hold
+        id: u64,
+        /// Why; shown to the approver
+        #[arg(long)]
+        reason: String,
+    },
+}
+
+#[derive(Clone, Debug, Args)]
+struct Scope {
+    /// A username; can be repeated
+    #[arg(long, value_name = "NAME")]
+    user: Vec<String>,
+    /// A public channel's name or a conversation's ID; can be repeated
+    #[arg(long, value_name = "NAME")]
+    channel: Vec<String>,
+    /// Only messages from this day, month or year on
+    #[arg(long, value_name = "DAY", value_parser = span)]
+    from: Option<(i64, i64)>,
+    /// Only messages up to and including this day, month or year
+    #[arg(long, value_name = "DAY", value_parser = span)]
+    until: Option<(i64, i64)>,
+}
+
+/// The start and end of a day, month or year in the machine's zone, in Unix milliseconds.
+fn span(text: &str) -> Result<(i64, i64), String> {
+    let zone = time::machine_zone();
+    let days = day::days(text, jiff::Timestamp::now().to_zoned(zone.clone()).date())?;
+    let ms = |day: jiff::civil::Date| day.to_zoned(zone.clone()).map(|at| at.timestamp().as_millisecond().max(0));
+    ms(days.start).and_then(|start| Ok((start, ms(days.end)?))).map_err(|error| error.to_string())
+}
+
+impl Scope {
+    fn body(&self) -> Value {
+        let users: Vec<&str> = self.user.iter().flat_map(|names| names.split([',', '，', '、'])).collect();
+        let (from_ms, until_ms) = (self.from.map(|(start, _)| start), self.until.map(|(_, end)| end));
+        json!({ "user_ids": users, "channel_ids": self.channel, "from_ms": from_ms, "until_ms": until_ms })
+    }
+}
+
+/// Runs it.
+pub(crate) fn run(global: &Global, args: &HoldArgs, output: &Output) -> Result<(), CliError> {
+    let client = AdminClient::new(&global.data);
+    let post = |path: &str, body: &Value| client.request_blocking(Method::POST, &format!("{HOLDS}{path}"), Some(body));
+    match args.command.as_ref().unwrap_or(&HoldCommand::List) {
+        HoldCommand::List => {
+            let list = client.request_blocking(Method::GET, HOLDS, None)?;
+            let mut parts: Vec<String> = items(&list["items"]).iter().map(describe).collect();
+            parts.push(format!("Holds: {}. Preserved records: {}.", parts.len(), list["preserved"]));
+            output.show(&list, &parts.join("\n\n"))
+        }
+        HoldCommand::Place { name, reason, scope } => {
+            let mut body = scope.body();
+            (body["name"], body["reason"]) = (json!(name), json!(reason.as_deref().unwrap_or_default()));
+            let hold = post("", &body)?;
+            output.show(&hold, &describe(&hold))
+        }
+        HoldCommand::Extend { id, scope } => {
+            let hold = post(&format!("/{id}/extension"), &scope.body())?;
+            output.show(&hold, &describe(&hold))
+        }
+        HoldCommand::Release { id, reason } => {
+            let approval = post(&format!("/{id}/release"), &json!({ "reason": reason }))?;
+            output.show(&approval, &approval_hint(&approval))
+        }
+    }
+}
+
+fn describe(hold: &Value) -> String {
+    let mut rows = vec![vec!["  ID".to_owned(), text(&hold["id"]).to_owned()]];
+    for field in ["users", "channels"] {
+        let names: Vec<&str> =
+            items(&hold[field]).iter().map(|one| text(&one[if one["name"] == "" { "id" } else { "name" }])).collect();
+        rows.extend((!names.is_empty()).then(|| vec![format!("  {field}"), names.join(", ")]));
+    }
+    for (label, field) in
+        [("from", "from_ms"), ("before", "until_ms"), ("placed", "placed_ms"), ("released", "released_ms")]
+    {
+        rows.extend(hold[field].is_number().then(|| vec![format!("  {label}"), date(&hold[field])]));
+    }
+    for site in items(&hold["sites"]) {
+        let since = if site["since_ms"].is_null() {
+            "not confirmed".to_owned()
+        } else {
+            format!("since {}", date(&site["since_ms"]))
+        };
+        rows.push(vec![format!("  site {}", text(&site["name"])), since]);
+    }
+    format!("{}\n{}", text(&hold["name"]), table(&rows))
+}

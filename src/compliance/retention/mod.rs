@@ -1,0 +1,130 @@
+//! Runs the retention job on the leading node. What is left to do is in the state, so it resumes after a restart or a failover.
+
+pub mod preview;
+
+use std::ops::RangeInclusive;
+use std::time::{Duration, Instant};
+
+use holdfast_api::{ApiError, App};
+use holdfast_base::clock::now_ms;
+use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress, WorkUnit};
+use holdfast_core::command::{Actor, Envelope};
+use holdfast_core::keys::Key;
+use holdfast_core::limits::DAY_MS;
+use holdfast_core::refusal::RefusalCode;
+use holdfast_core::retention::commands::Action;
+use holdfast_core::retention::{self, clock, jobs};
+use holdfast_core::rows::Value;
+use holdfast_core::sites::{Read, expiry};
+use holdfast_core::view::{Direction, View, ViewError};
+
+use crate::limits::{CLOCK_CHECK_MS, RETENTION_POLL_MS, RETENTION_RETRY_MS};
+
+/// What the job has to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Task {
+    /// The daily run.
+    Run,
+    /// Only a purge, as after a floor from another site.
+    Purge,
+    /// Verify the clock.
+    Tick,
+}
+
+/// The job's next task.
+///
+/// # Errors
+/// A failing state.
+pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
+    let Some(state) = retention::state(view)? else { return Ok(None) };
+    Ok(if state.run_ms / DAY_MS != now_ms / DAY_MS && clock::pause(view, now_ms)?.is_none() {
+        Some(Task::Run)
+    } else if !jobs::due(view)?.is_empty() && expiry::has_all_settings(view)? {
+        Some(Task::Purge)
+    } else {
+        (state.verified_ms.abs_diff(now_ms) > CLOCK_CHECK_MS && clock::is_plausible(view, now_ms)?)
+            .then_some(Task::Tick)
+    })
+}
+
+/// Runs until it is dropped.
+pub async fn run(app: &App) {
+    loop {
+        tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
+        if !app.node.leads() {
+            continue;
+        }
+        let outcome = match next_task(app.node.projection(), now_ms()) {
+            Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
+            Ok(Some(task)) => perform(app, task).await,
+            Ok(None) | Err(_) => Ok(()),
+        };
+        if let Err(error) = outcome {
+            tracing::warn!(code = error.code(), "the retention job was interrupted, and will start again");
+            tokio::time::sleep(Duration::from_millis(RETENTION_RETRY_MS)).await;
+        }
+    }
+}
+
+async fn propose(app: &App, action: Action) -> Result<(), ApiError> {
+    let answer = app.node.propose(&Envelope { actor: Some(Actor::system()), command: Some(action.into()) }).await?;
+    Ok(answer.outcome.map(drop)?)
+}
+
+async fn perform(app: &App, task: Task) -> Result<(), ApiError> {
+    let (app, runtime) = (app.clone(), tokio::runtime::Handle::current());
+    let job = tokio::task::spawn_blocking(move || {
+        let work = app.group.work().begin(WorkName::Retention);
+        let outcome = submit_all(&app, task, &runtime, &work);
+        match &outcome {
+            Ok(count) => work.done(Some((*count, format!("{count} expired")))),
+            Err(error) => work.failed(error.code(), "it was interrupted, and will start again".to_owned()),
+        }
+        outcome.map(drop)
+    });
+    job.await.map_err(ApiError::internal)?
+}
+
+/// Returns the number of expired messages.
+fn submit_all(app: &App, task: Task, runtime: &tokio::runtime::Handle, work: &AtWork) -> Result<u64, ApiError> {
+    let (view, mut failure, mut done) = (Interruptible(app), None, 0);
+    let mut submit = |action: Action| {
+        if let Action::Expire(batch) = &action {
+            done += batch.messages.len() as u64;
+            work.tell(WorkProgress { done, total: 0, unit: WorkUnit::Items });
+        }
+        let started = Instant::now();
+        // A cluster would forward the commands of a former leader, beside those of the new one.
+        let proposed =
+            app.node.leads().then(|| runtime.block_on(app.stopping.run_until_cancelled(propose(app, action))));
+        if let Some(Some(Ok(()))) = proposed {
+            // At least half of the apply thread's time is left to users.
+            std::thread::park_timeout(started.elapsed().min(Duration::from_millis(RETENTION_POLL_MS)));
+            return Ok(());
+        }
+        failure = proposed.flatten().and_then(Result::err);
+        Err(RefusalCode::ExpiryPaused.into())
+    };
+    let outcome = if task == Task::Run { jobs::run(&view, &mut submit) } else { jobs::purge(&view, &mut submit) };
+    match outcome {
+        Ok(()) => Ok(done),
+        Err(_) if app.stopping.is_cancelled() => Err(holdfast_store::node::ProposeError::Stopping.into()),
+        Err(error) => Err(failure.unwrap_or_else(|| error.into())),
+    }
+}
+
+/// The state for long scans, which fail when the server stops.
+pub struct Interruptible<'a>(pub &'a App);
+
+impl View for Interruptible<'_> {
+    fn get(&self, key: &Key) -> Read<Option<Value>> {
+        self.0.node.projection().get(key)
+    }
+
+    fn scan(&self, range: RangeInclusive<Key>, direction: Direction, limit: usize) -> Read<Vec<(Key, Value)>> {
+        if self.0.stopping.is_cancelled() {
+            return Err(ViewError("the server is stopping".to_owned()));
+        }
+        self.0.node.projection().scan(range, direction, limit)
+    }
+}

@@ -1,0 +1,126 @@
+//! The holds, policies, erasures and floors in force. A backup repository has the newest list, so that an older backup brings nothing back and
+//! forgets no hold.
+
+use bytes::Bytes;
+use prost::Message as _;
+
+use super::commands::Action;
+use super::{scan, update_state};
+use crate::chat::{Context, Ruled};
+use crate::command::Command;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::limits::MANIFEST_COMMAND_BYTES;
+use crate::refusal::RefusalCode;
+use crate::rows::Value;
+use crate::sites::packet::Fact;
+use crate::sites::{self, Read};
+use crate::view::View;
+
+/// One key of each listed kind. What preserves comes before what removes.
+const KINDS: [Key; 6] = [
+    Key::Hold(0),
+    Key::HoldNote(0),
+    Key::HeldMember(ChannelId(0), UserId(0)),
+    Key::Policy(0),
+    Key::Erased(UserId(0)),
+    Key::Floor(ChannelId(0)),
+];
+
+/// The list, or a part of it.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Manifest {
+    /// Its rows.
+    #[prost(message, repeated, tag = "1")]
+    pub entries: Vec<ManifestEntry>,
+}
+
+/// One row.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ManifestEntry {
+    /// Its encoded key.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub key: Bytes,
+    /// Its encoded value.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub value: Bytes,
+    /// At a site: its cells, which merge like those from another site.
+    #[prost(message, repeated, tag = "3")]
+    pub cells: Vec<Fact>,
+}
+
+impl ManifestEntry {
+    fn row(&self) -> Option<(Key, Value)> {
+        let key = Key::decode(&self.key).filter(|key| KINDS.iter().any(|kind| kind.kind() == key.kind()))?;
+        Some((key, Value::decode(&key, &self.value).ok()?))
+    }
+}
+
+impl Manifest {
+    /// Whether nothing is in force.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// The number of holds that have not been released.
+    #[must_use]
+    pub fn active_holds(&self) -> usize {
+        self.entries
+            .iter()
+            .filter(|entry| matches!(entry.row(), Some((_, Value::Hold(hold))) if !hold.released))
+            .count()
+    }
+
+    /// The idempotent commands of the system that merge it and pause expiry. [`super::jobs::purge`] must follow them.
+    #[must_use]
+    pub fn into_commands(self) -> Vec<Command> {
+        let (mut parts, mut bytes) = (Vec::<Self>::new(), 0);
+        for entry in self.entries {
+            bytes += entry.encoded_len();
+            if let Some(part) = parts.last_mut().filter(|_| bytes <= MANIFEST_COMMAND_BYTES) {
+                part.entries.push(entry);
+            } else {
+                bytes = entry.encoded_len();
+                parts.push(Self { entries: vec![entry] });
+            }
+        }
+        parts.into_iter().map(|part| Action::Reinstate(part).into()).collect()
+    }
+}
+
+/// Reads the list.
+pub fn read(view: &dyn View) -> Read<Manifest> {
+    let mut entries = Vec::new();
+    // In reverse, so that the list has every hold that is older than one of its floors.
+    for found in KINDS.into_iter().rev().flat_map(|key| scan::values(view, scan::kind_of(key))) {
+        let (key, value) = found?;
+        let cells = sites::retention::cells_of(view, key)?;
+        entries.push(ManifestEntry { key: key.encode().to_vec().into(), value: value.encode().into(), cells });
+    }
+    entries.reverse();
+    Ok(Manifest { entries })
+}
+
+pub(super) fn reinstate(ctx: &mut Context<'_>, manifest: &Manifest) -> Ruled<()> {
+    let (site, mut cells) = (sites::own(&ctx.changes)?, Vec::new());
+    for entry in &manifest.entries {
+        let (key, listed) = entry.row().ok_or(RefusalCode::InvalidCommand)?;
+        if site.is_some() && !entry.cells.is_empty() {
+            cells.extend(&entry.cells);
+            continue;
+        }
+        let merged = match (ctx.changes.get(&key)?, &listed) {
+            (Some(Value::Floor(old)), Value::Floor(new)) => old.join(new).into(),
+            (Some(Value::Hold(old)), Value::Hold(new)) if !old.released && !new.released => {
+                (*old).clone().join((**new).clone()).into()
+            }
+            (Some(Value::Hold(old)), Value::Hold(new)) if old.changed_ms > new.changed_ms => continue,
+            (Some(Value::Policy(old)), Value::Policy(new)) if old.changed_ms > new.changed_ms => continue,
+            _ => listed,
+        };
+        ctx.changes.put(key, merged)?;
+    }
+    update_state(ctx, |state| state.restored = true)?;
+    site.map_or(Ok(()), |site| sites::retention::merge(ctx, site, &cells))
+}

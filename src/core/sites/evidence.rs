@@ -1,0 +1,72 @@
+//! Versions of messages as evidence, including those that arrive in a packet and never become a row.
+
+use holdfast_cells::Cell;
+
+use super::ids::unix_ms;
+use super::index::{self, Place};
+use super::ledger::Ledger;
+use super::mutation::Mutation;
+use super::name::{Kind, Name};
+use super::superseded::{self, Superseded};
+use super::values::{MessageValue, decode};
+use super::{Read, cells, messages, own};
+use crate::chat::Ruled;
+use crate::ids::ChannelId;
+
+use crate::retention::coverage::Coverage;
+use crate::retention::row::{Preserved, Removal};
+use crate::retention::{self, preserve};
+use crate::rows::Message;
+use crate::view::View;
+
+fn of_value(name: &Name, value: MessageValue) -> Preserved {
+    let MessageValue { sender, body, created_offset_ms, edited_ms, files, extras, transcript, .. } = value;
+    let created_ms = unix_ms(name.id).wrapping_add_signed(created_offset_ms);
+    let written_ms = if edited_ms > 0 { edited_ms } else { created_ms };
+    let about = Preserved { message: name.id, root: name.root, author: sender, ..Preserved::default() };
+    Preserved { created_ms, written_ms, body, files, extras, transcript, ..about }
+}
+
+/// The current version of a message. It also works without sites.
+pub fn version(view: &dyn View, place: Place, row: &Message) -> Read<Preserved> {
+    let name = Name { id: row.id, ..index::name_in(view, Kind::Message, place.0)? };
+    Ok(of_value(&name, messages::value(view, place, row, false)?))
+}
+
+/// Who last changed a message at any site; 0 if that is unknown.
+pub(crate) fn last_writer(view: &dyn View, stream: ChannelId, id: u64) -> Read<u64> {
+    if own(view)?.is_none() {
+        return Ok(0);
+    }
+    let cell = cells::get(view, &Name { id, ..index::name_in(view, Kind::Message, stream)? })?;
+    Ok(cell.versions.last().map_or(0, |version| version.user))
+}
+
+/// Preserves the covered versions in a received fact that this site does not show: they have expired, or lost to another change.
+pub(super) fn preserve_hidden(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &Cell) -> Ruled<()> {
+    let is_superseded = superseded::is_named(name);
+    if name.kind() != Kind::Message && !is_superseded || Mutation::DropEvidence.is_on() {
+        return Ok(());
+    }
+    if retention::state(ledger.view())?.is_none() {
+        return Ok(());
+    }
+    let (removal, shown) = match index::message_of(ledger.view(), name)? {
+        None => (Removal::Expired, None),
+        Some((_, row)) if row.deleted_ms > 0 => (Removal::Deleted, None),
+        Some((_, row)) if row.edits == 0 && cell.is_initial() => return Ok(()),
+        Some((place, row)) => (Removal::Edited, Some(version(ledger.view(), place, &row)?)),
+    };
+    let channel = ChannelId(name.scope);
+    for value in cell.versions.iter().map(|version| &version.value) {
+        let value = if is_superseded { decode::<Superseded>(value).unwrap_or_default().message } else { value.clone() };
+        let Some(value) = decode::<MessageValue>(&value).filter(|value| value.deleted_ms == 0) else { continue };
+        let row = Preserved { removal: removal.into(), ..of_value(name, value) };
+        if shown.as_ref().is_none_or(|shown| !shown.includes(&row))
+            && Coverage::of(ledger.view(), channel, ledger.ctx.now_ms)?.covers(&row)
+        {
+            preserve::store(ledger.ctx, channel, row, &|_| Ok(false))?;
+        }
+    }
+    Ok(())
+}
