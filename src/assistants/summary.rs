@@ -51,6 +51,7 @@ impl Summary {
     ) -> Result<Option<Self>, ApiError> {
         let root = threads::root(view, stream)?.map(|root| (root.channel_id, root.seq));
         let (last_seq, room) = (head(view, stream)?.last_seq, SUMMARY_MESSAGES_MAX - usize::from(root.is_some()));
+        let after_seq = after_seq.max(holdfast_core::retention::floor::first_seq(view, stream)? - 1);
         let mut omitted = last_seq.saturating_sub(after_seq).saturating_sub(room as u64);
         let (first_seq, mut places) = (after_seq.saturating_add(omitted + 1), Vec::new());
         for place in root.into_iter().chain((first_seq..=last_seq).map(|seq| (stream, seq))) {

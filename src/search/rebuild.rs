@@ -4,6 +4,7 @@
 
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::floor;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 
@@ -25,7 +26,7 @@ fn each_stream(
         let rows = view.rows::<rows::ChannelHead>(range, Direction::Up, PAGE_CHUNK_ROWS)?;
         for (key, head) in &rows {
             if let Key::ChannelHead(id) = key {
-                visit(*id, head.last_seq)?;
+                visit(*id, (head.last_seq + 1).saturating_sub(floor::first_seq(view, *id)?))?;
                 first = id.0.saturating_add(1);
             }
         }
@@ -57,7 +58,10 @@ pub(super) fn first_pass(view: &impl View, recent: u64) -> Result<Filled, ViewEr
     let (mut times, mut passed) = (Vec::new(), 0);
     each_stream(view, |stream, messages| {
         while let Some(at) = samples.next_if(|at| *at < passed + messages) {
-            times.extend(view.row::<rows::Message>(Key::Message(stream, at - passed + 1))?.map(|row| time_key(&row)));
+            times.extend(
+                view.row::<rows::Message>(Key::Message(stream, at - passed + floor::first_seq(view, stream)?))?
+                    .map(|row| time_key(&row)),
+            );
         }
         passed += messages;
         Ok(())

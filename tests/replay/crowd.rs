@@ -191,6 +191,7 @@ impl Crowd {
             18 | 19 if step.gap % 8 == 5 && step.c & 3 == 0 => {
                 vec![[super::compliance::sample(), super::history::begin()][usize::from(step.c & 4 == 0)].clone()]
             }
+            18 | 19 if step.gap % 8 == 5 && step.c & 7 == 1 => vec![super::retention::sample()],
             15..=24 => vec![self.people(step, view)],
             25..=29 => vec![self.invitation(step)],
             30..=42 => vec![self.channel(step, view)],

@@ -3,6 +3,7 @@
 
 mod faithful;
 mod overlap;
+mod retention;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -23,6 +23,7 @@ mod outgoing;
 mod payloads;
 mod polls;
 mod properties;
+mod retention;
 mod safety;
 mod scheduled;
 mod send_cache;

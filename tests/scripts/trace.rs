@@ -62,7 +62,7 @@ fn reply_line(reply: &Reply) -> String {
         Reply::Directory(id) => format!("ok directory {id}"),
         Reply::Program(id) => format!("ok program {id}"),
         Reply::AddressRules(rules) => json("addresses", serde_json::to_string(rules)),
-        Reply::Approval(id) => json("approval", serde_json::to_string(id)),
+        Reply::Approval(id) | Reply::Hold(id) => json("approval", serde_json::to_string(id)),
         Reply::PutBack(done) => json("put back", serde_json::to_string(done)),
     }
 }

@@ -288,7 +288,7 @@ const CONTENT_LEVEL: u32 = 5;
 fn judge(old: &Arc<rows::Message>, new: Option<&rows::Message>, overwrite: bool) -> Option<PutBack> {
     let none = PutBack::default();
     match new {
-        Some(new) if new.id == old.id => {
+        Some(new) if new.id == old.id && !new.is_stub() => {
             if new.deleted_ms != 0 || (new.body != old.body && overwrite) {
                 None
             } else if new.body == old.body {

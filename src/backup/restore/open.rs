@@ -289,7 +289,10 @@ fn count_messages(state: &Projection) -> Result<u64, ViewError> {
         let Some((Key::ChannelHead(last), _)) = heads.last() else { break };
         next = last.0.checked_add(1);
     }
-    Ok(messages)
+    holdfast_core::retention::scan::by_id::<holdfast_core::retention::row::Trimmed>(state, |id| {
+        Key::Trimmed(ChannelId(id))
+    })
+    .try_fold(messages, |left, found| Ok(left.saturating_sub(found?.1.seq)))
 }
 
 /// Begins a new epoch on the restored data, under a number that no member of a pair had, and notes the restore in the log, with who

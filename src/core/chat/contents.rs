@@ -183,6 +183,7 @@ impl std::fmt::Display for StoredFile {
 pub fn describe(view: &(impl View + ?Sized), contents: &[Content]) -> Result<Vec<StoredFile>, ViewError> {
     let all = places(view, contents)?;
     let mut described = Vec::new();
+    let phone_app = view.row::<rows::PhoneRules>(Key::PhoneRules)?.and_then(|rules| rules.app.clone());
     for content in contents {
         let places = all.get(&content.hash).map_or(&[][..], Vec::as_slice);
         let mut file = StoredFile {
@@ -200,6 +201,13 @@ pub fn describe(view: &(impl View + ?Sized), contents: &[Content]) -> Result<Vec
                 break;
             }
             describe_use(view, place, &mut file)?;
+        }
+        // Only preserved versions have it.
+        if places.is_empty()
+            && phone_app.as_ref().is_none_or(|app| *app.hash != content.hash)
+            && view.get(&Key::RetentionState)?.is_some()
+        {
+            file.used_as = FileUse::Private;
         }
         described.push(file);
     }

@@ -2,15 +2,15 @@
 //! not follow its thread, so it cannot be found from read marks. Requests from before the third level of the rules are not in it.
 
 use super::{Context, Ruled};
-use crate::access::stream;
 use crate::ids::{ChannelId, first_id_at};
 use crate::keys::Key;
 use crate::limits;
+use crate::retention::floor::channel_of;
 use crate::rows::Place;
 use crate::view::{Direction, View, ViewError, ViewExt as _};
 
 fn key(ctx: &Context<'_>, id: ChannelId, message: u64) -> Ruled<Key> {
-    Ok(Key::ReceiptRequest(ChannelId(stream(&ctx.changes, id)?.channel.id), message))
+    Ok(Key::ReceiptRequest(channel_of(&ctx.changes, id)?, message))
 }
 
 pub(super) fn add(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), message: u64) -> Ruled<()> {

@@ -2,6 +2,7 @@
 //! fork. The tail is replayed on top of it to learn what it did; what it did and undid again is folded away.
 
 mod items;
+mod retention;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -131,6 +132,8 @@ struct Reading<'a> {
     referenced: HashSet<(ChannelId, u64)>,
     /// The first index after the last gap so far.
     gap_end: Option<u64>,
+    /// What undoes the expiry of messages in the tail.
+    unexpired: Vec<Write>,
 }
 
 impl<'a> Reading<'a> {
@@ -148,6 +151,7 @@ impl<'a> Reading<'a> {
             changed_ms: HashMap::new(),
             referenced: HashSet::new(),
             gap_end: None,
+            unexpired: Vec::new(),
         }
     }
 
@@ -172,6 +176,7 @@ impl<'a> Reading<'a> {
             let applied = machine.apply(&entry, &self.end)?;
             self.entry(&entry, &applied)?;
         }
+        self.end.commit(&self.unexpired);
         Ok(self.finish(term(last, u64::MAX))?)
     }
 
@@ -230,8 +235,11 @@ impl<'a> Reading<'a> {
             let (envelope, base) = (sealed(actor.clone(), command.clone()), fingerprint(write.before.as_ref()));
             self.variants.insert(position, (header, Variant { envelope, base, ..Variant::default() }));
         }
-        // A restore signs out only on its own side, other sites send their changes again, and an import is run again.
-        let is_local = matches!(command, Command::NoteRestore(_) | Command::Site(_) | Command::ImportHistory(_));
+        // A restore signs out and a purge removes only on its own side, other sites send their changes again, and an import is run again.
+        let is_local = matches!(
+            command,
+            Command::NoteRestore(_) | Command::Site(_) | Command::ImportHistory(_) | Command::Retention(_)
+        );
         let adds_users = matches!(command, Command::CreateUser(_) | Command::CreateUsers(_));
         let named = if let Command::DeleteMessage(c) = &command { Some((ChannelId(c.channel), c.seq)) } else { None };
         self.command(Draft { header, actor: actor.clone(), command, place: None, seen }, applied)?;
@@ -244,6 +252,7 @@ impl<'a> Reading<'a> {
             self.ended_sessions(header, &applied.writes);
             self.indirect_deletions((header, &actor), named, &applied.writes)?;
         }
+        self.keep_evidence(header, applied);
         Ok(())
     }
 

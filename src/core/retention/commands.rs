@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::manifest::Manifest;
-use super::row::{Floor, Hold, HoldNote, RetentionPeriods};
+use super::row::{Floor, Hold, HoldNote, Preserved, RetentionPeriods};
 use crate::command::Command;
 use crate::command::facts::{Facts, Late, facts};
 
@@ -11,7 +11,7 @@ use crate::command::facts::{Facts, Late, facts};
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct RetentionCommand {
     /// What to do.
-    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14")]
     pub action: Option<Action>,
 }
 
@@ -54,6 +54,23 @@ pub enum Action {
     /// Merge what was in force before a restore.
     #[prost(message, tag = "12")]
     Reinstate(Manifest),
+    /// Store what a diverged tail had preserved.
+    #[prost(message, tag = "13")]
+    Preserve(Box<Evidence>),
+    /// Note that every copy of a preserved file has been lost.
+    #[prost(message, tag = "14")]
+    WriteOff(crate::command::FilePlace),
+}
+
+/// A preserved row.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Evidence {
+    /// Its channel.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// The row.
+    #[prost(message, required, tag = "2")]
+    pub row: Preserved,
 }
 
 /// New periods for a target.

@@ -62,6 +62,8 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &RetentionCommand) -> Ruled<Re
         Action::Trim(keys) => purge::trim(ctx, &decode(keys)?)?,
         Action::Finish(finish) => purge::finish(ctx, *finish)?,
         Action::Discard(keys) => preserve::discard(ctx, &decode(keys)?)?,
+        Action::Preserve(evidence) => preserve::store_late(ctx, evidence)?,
+        Action::WriteOff(place) => preserve::write_off(ctx, place)?,
         Action::Evict(scope) => eviction::advance(ctx, *scope)?,
         Action::Reinstate(manifest) => manifest::reinstate(ctx, manifest)?,
     }

@@ -5,10 +5,12 @@ use std::collections::btree_map::Entry;
 
 use prost::Message as _;
 
+use super::commands::Evidence;
 use super::coverage::Coverage;
 use super::row::{Preserved, PreservedKind, Removal};
 use super::{clock, floor, holds, note_removal, update_state};
 use crate::chat::{Context, Ruled, files, polls, reactions};
+use crate::command::FilePlace;
 use crate::ids::{ChannelId, ID_EPOCH_MS, UserId, first_id_at};
 use crate::keys::Key;
 use crate::rows::{Message, PressResult, Reactions, Reactor, Reference, Value};
@@ -184,6 +186,23 @@ fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -
         }
         _ => None,
     })
+}
+
+/// Stores evidence from a diverged tail. Its files come with the tail's other files.
+pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, row }: &Evidence) -> Ruled<()> {
+    let alias = ctx.changes.row::<Reference>(Key::ChannelAlias(ChannelId(*channel)))?;
+    store(ctx, ChannelId(alias.map_or(*channel, |alias| alias.id)), row.clone(), &|_| Ok(true))
+}
+
+/// Keeps the name and hash of a lost file, and gives up the reference to its content.
+pub(super) fn write_off(ctx: &mut Context<'_>, place: &FilePlace) -> Ruled<()> {
+    let key = Key::Preserved(ChannelId(place.of), place.seq);
+    let Some(mut row) = ctx.changes.row::<Preserved>(key)?.map(std::sync::Arc::unwrap_or_clone) else { return Ok(()) };
+    for file in row.files.extract_if(.., |file| file.hash == place.hash) {
+        files::let_go(ctx, &file)?;
+        row.absent_files.push(file);
+    }
+    Ok(ctx.changes.put(key, row)?)
 }
 
 /// Removes the rows that have not been covered during the notice period.

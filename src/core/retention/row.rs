@@ -143,7 +143,7 @@ pub struct Preserved {
     /// Its files. Each counts as a reference to the stored content.
     #[prost(message, repeated, tag = "8")]
     pub files: Vec<File>,
-    /// Its files whose content never reached this site.
+    /// Its files whose content never reached this site, or has been lost.
     #[prost(message, repeated, tag = "9")]
     pub absent_files: Vec<File>,
     /// Mentions, source, and the data of a poll, voice message or buttons. The quote is a message ID.

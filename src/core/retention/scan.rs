@@ -4,6 +4,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use super::row::Preserved;
+use crate::chat::contents::Content;
+use crate::command::FilePlace;
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::PAGE_CHUNK_ROWS;
@@ -73,4 +75,15 @@ pub fn messages<E: From<ViewError>>(
 /// All preserved rows by channel, and there by the millisecond in the ID of their message.
 pub fn preserved(view: &dyn View) -> impl Iterator<Item = Read<(Key, Arc<Preserved>)>> {
     rows(view, kind_of(Key::Preserved(ChannelId(0), 0)))
+}
+
+/// The preserved rows that refer to one of these contents.
+pub fn preserved_uses(view: &dyn View, contents: &[Content]) -> Read<Vec<FilePlace>> {
+    let mut places = Vec::new();
+    for found in preserved(view).take_while(|_| !contents.is_empty()) {
+        let (Key::Preserved(channel, slot), row) = found? else { continue };
+        let files = row.files.iter().filter(|file| contents.iter().any(|content| content.hash == *file.hash));
+        places.extend(files.map(|file| FilePlace { of: channel.0, seq: slot, hash: file.hash.clone() }));
+    }
+    Ok(places)
 }

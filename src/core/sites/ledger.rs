@@ -134,7 +134,9 @@ impl<'c, 'a> Ledger<'c, 'a> {
         self.add_to_digest(name.scope, name.digest(&cell).wrapping_sub(name.digest(old)))?;
         conflicts::update(self, name, slot, &cell)?;
         self.follow_sites(name, &cell);
-        if matches!(name.kind(), Kind::SiteRemoved | Kind::SiteLost | Kind::SiteProfile | Kind::HomeSite) {
+        if matches!(name.kind(), Kind::SiteRemoved | Kind::SiteLost | Kind::SiteProfile | Kind::HomeSite)
+            && !super::profile::differs_only_in_retention(name, old, &cell)
+        {
             crate::chat::settings::announce(self.ctx)?;
         }
         // A slice would keep the whole packet in memory.

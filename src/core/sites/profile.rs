@@ -60,6 +60,12 @@ pub fn of_peers(view: &dyn View) -> Read<Vec<Profile>> {
     numbers(own(view)?.map_or(0, |site| site.peers())).map(|site| of(view, site)).collect()
 }
 
+/// Whether a cell is a profile of which only the retention report has changed. Clients get no event then, because it would reveal a hold.
+pub(super) fn differs_only_in_retention(name: &Name, old: &super::Cell, new: &super::Cell) -> bool {
+    let [mut old, mut new] = [old, new].map(|cell| values::parse::<Profile>(&cell.latest()));
+    name.kind() == Kind::SiteProfile && old.retention.take() != new.retention.take() && old == new
+}
+
 /// The sites that still run version 0.2. A site behind a one-way link has no profile here, and is not listed.
 pub fn outdated_sites(view: &dyn View) -> Read<Vec<u32>> {
     let mut found = Vec::new();

@@ -53,6 +53,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
     ];
     let mut all = Vec::from(of_sites.map(|(name, action)| (name, Command::from(action))));
     all.extend(crate::replay::compliance::actions(ID));
+    all.extend(crate::replay::retention::actions(ID));
     all.extend([
         ("feed_token", feed::row::Action::SetToken(sixteen()).into()),
         ("feed_push", feed::row::Action::NotePush(feed::samples::feed().push).into()),

@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast::core::assistants::row::Assistant;
 use holdfast::core::ids::ChannelId;
 use holdfast::core::keys::Key;
+use holdfast::core::retention::floor;
 use holdfast::core::rows::{self, Value};
 use holdfast::core::sites::{self, verify};
 use holdfast::core::view::ViewExt as _;
+use holdfast::core::view::{Direction, View as _};
 
 use super::world::Site;
 
@@ -22,9 +24,18 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
     let scope = |stream: &ChannelId| {
         view.row::<rows::Thread>(Key::Thread(*stream)).unwrap().map_or(stream.0, |row| row.channel)
     };
-    let id =
-        |stream: &ChannelId, seq: u64| view.row::<rows::Message>(Key::Message(*stream, seq)).unwrap().map(|row| row.id);
+    let id = |stream: &ChannelId, seq: u64| {
+        let row = view.row::<rows::Message>(Key::Message(*stream, seq)).unwrap();
+        row.map(|row| row.id).or(floor::is_expired_reference(seq).then_some(seq))
+    };
+    let has_expired_root = |thread: &ChannelId| {
+        let row = view.row::<rows::Thread>(Key::Thread(*thread)).unwrap().unwrap();
+        floor::is_purged(view, (ChannelId(row.channel), row.seq)).unwrap()
+    };
     Some(match (key, value) {
+        (_, Value::Message(row)) if row.is_stub() => return None,
+        (Key::Following(_, thread), _) if has_expired_root(thread) => return None,
+        (Key::Policy(_) | Key::Hold(_) | Key::Erased(_), _) => (0, format!("{key:?} {value:?}")),
         (_, Value::User(row)) => {
             let role = if site.own().branches == 0 { row.role } else { row.role.min(2) };
             let user = rows::User { version: 0, role, ..(**row).clone() };
@@ -146,15 +157,20 @@ pub(super) fn is_consistent(site: &Site) {
                 assert!(names.insert(&row.username), "two accounts have one name");
                 assert!(site.holds(row.id) || row.password_hash.is_empty(), "a password works outside its zone");
             }
-            (Key::Message(id, seq), Value::Message(row)) => {
+            (Key::Message(id, seq), Value::Message(row)) if !row.is_stub() => {
                 assert_eq!(sites::find_message(view, *id, row.id).unwrap(), Some(*seq))
             }
             (Key::ChannelHead(id), Value::ChannelHead(head)) => {
                 let members =
                     view.iter().filter(|(key, _)| matches!(key, Key::Member(channel, _) if channel == id)).count();
-                assert_eq!((head.members as usize, head.last_seq as usize), (members, site.messages(id.0).len()));
+                let first = floor::first_seq(view, *id).unwrap();
+                let rows = view
+                    .scan(Key::Message(*id, first)..=Key::Message(*id, u64::MAX), Direction::Up, usize::MAX)
+                    .unwrap();
+                assert_eq!((head.members as usize, (head.last_seq + 1 - first) as usize), (members, rows.len()));
             }
             (_, Value::Files(row)) => row.files.iter().for_each(|file| count(&file.hash, 1)),
+            (_, Value::Preserved(row)) => row.files.iter().for_each(|file| count(&file.hash, 1)),
             (_, Value::PlanContent(row)) => row.files.iter().for_each(|file| count(&file.hash, 1)),
             (_, Value::Picture(row)) if !row.hash.is_empty() => count(&row.hash, 1),
             (_, Value::Blob(row)) => count(&row.hash, -(row.uses as i64)),

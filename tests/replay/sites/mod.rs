@@ -10,6 +10,7 @@ mod model;
 mod oracle;
 mod parts;
 mod polls;
+mod retention;
 mod revocations;
 mod traps;
 mod user_groups;

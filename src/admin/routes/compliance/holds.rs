@@ -221,6 +221,7 @@ pub(crate) async fn extend(
     Place(id): Place<u64>,
     Json(body): Json<HoldExtension>,
 ) -> Result<axum::Json<LegalHold>, ApiError> {
+    holds::find(app.node.projection(), id)?;
     order(&app, caller, id, body, HoldNote::default()).await.map(axum::Json)
 }
 

@@ -128,7 +128,7 @@ fn seen(
     let mut channel = pictures::shown(view, row, &head)?;
     if !is_open(row.kind()) {
         (channel.topic, channel.creator_id, channel.picture) = (String::new(), UserId(0), None);
-        (channel.last_seq, channel.last_ms) = (0, 0);
+        (channel.first_seq, channel.last_seq, channel.last_ms) = (None, 0, 0);
     }
     Ok(Some(AdminChannel { channel, managers, managed }))
 }

@@ -8,8 +8,9 @@ use holdfast_api::{ApiError, App, Problem};
 use holdfast_backup::crypt::parse_identities;
 use holdfast_base::blobs::BlobHash;
 use holdfast_core::chat::contents::{self, Content, StoredFile};
-use holdfast_core::command::{Command, FilePlace, RemoveFiles};
+use holdfast_core::command::{Actor, Command, Envelope, FilePlace, RemoveFiles};
 use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::retention::{commands::Action, scan};
 use holdfast_core::rows::FileUsage;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -74,19 +75,28 @@ pub(crate) struct FilesRemoved {
 #[utoipa::path(post, path = "/admin/files/removal", tag = "files", request_body = FileRemoval, security(("bearer" = [])),
     responses((status = 200, body = FilesRemoved), (status = "4XX", body = Problem)))]
 pub(crate) async fn remove(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     Admin(caller): Admin,
     Json(body): Json<FileRemoval>,
 ) -> Result<axum::Json<FilesRemoved>, ApiError> {
     if body.ids.len() > limits::STORED_FILES_LISTED_MAX {
         return Err(ApiError::invalid_body(format!("at most {} files at once", limits::STORED_FILES_LISTED_MAX)));
     }
+    let mut lost = app.file_check.missing().contents.to_vec();
+    lost.retain(|content| body.ids.contains(&content.id()));
     let ((places, stored), before) =
         app.look(move |app| Ok((places_of(app, &body.ids)?, app.files.deleted()?))).await?;
     let mut chunks: Vec<&[FilePlace]> = places.chunks(limits::FILE_PLACES_REMOVED_MAX).collect();
     chunks.resize(chunks.len().max(1), &[]);
     for chunk in chunks {
         app.act(caller, Command::RemoveFiles(RemoveFiles { places: chunk.to_vec() })).await?;
+    }
+    // Preserved versions keep a file, unless the file check has found no copy of it.
+    for place in app.look(move |app| Ok(scan::preserved_uses(app.node.projection(), &lost)?)).await? {
+        app.node
+            .propose(&Envelope { actor: Some(Actor::system()), command: Some(Action::WriteOff(place).into()) })
+            .await?
+            .outcome?;
     }
     // The node's own sweep may be quicker, so what this one removes says nothing.
     let is_purged = app.files.purge().await?.is_some();
