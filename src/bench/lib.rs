@@ -33,6 +33,7 @@ pub(crate) mod process;
 pub(crate) mod progress;
 pub(crate) mod reference;
 pub(crate) mod report;
+pub(crate) mod retention;
 pub(crate) mod scan;
 mod scenarios;
 pub(crate) mod server;
@@ -103,6 +104,8 @@ pub enum Scenario {
     Years,
     /// History is imported and exported while others write, at two sizes.
     Transfer,
+    /// History expires and is scrubbed while others write.
+    Retention,
 }
 
 /// What is done to the active node of a pair.
@@ -149,7 +152,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -168,6 +171,7 @@ impl Scenario {
         Self::Assistants,
         Self::Years,
         Self::Transfer,
+        Self::Retention,
     ];
 
     /// Its name on the command line.
@@ -192,6 +196,7 @@ impl Scenario {
             Self::Assistants => "assistants",
             Self::Years => "years",
             Self::Transfer => "transfer",
+            Self::Retention => "retention",
         }
     }
 }
@@ -331,10 +336,11 @@ impl BenchOptions {
             Scenario::Import,
             Scenario::Grow,
             Scenario::Transfer,
+            Scenario::Retention,
         ];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
             return wrong(
-                "--rate is for the scenarios send, fanout, failover, backup, search, abuse, import, grow and transfer",
+                "--rate is for the scenarios send, fanout, failover, backup, search, abuse, import, grow, transfer and retention",
             );
         }
         if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
@@ -372,7 +378,7 @@ impl BenchOptions {
             Scenario::Restart | Scenario::Company | Scenario::Years => "kills the server, so it only works on one",
             Scenario::Failover => "breaks the nodes of a pair",
             Scenario::Grow => "adds nodes to a cluster",
-            Scenario::Transfer => "fills a server with history, so it only works on one",
+            Scenario::Transfer | Scenario::Retention => "fills a server with history, so it only works on one",
             Scenario::Peers | Scenario::Sites | Scenario::Assistants => {
                 "compares a fresh server in every round, so it only works on one"
             }

@@ -103,6 +103,8 @@ pub struct BenchReport {
     pub years: Option<super::years::Years>,
     /// What only `transfer` finds.
     pub transfer: Option<super::transfer::TransferFigures>,
+    /// What only `retention` finds.
+    pub retention: Option<super::retention::RetentionFigures>,
     /// The sends of `send` with their indexing included.
     pub searchable: Option<AfterBurst>,
     /// What only `import` finds.
@@ -173,6 +175,7 @@ impl BenchReport {
             assistants: None,
             years: None,
             transfer: None,
+            retention: None,
             searchable: None,
             import: None,
             screens: None,
@@ -255,6 +258,7 @@ impl BenchReport {
         self.assistants.iter().try_for_each(|assistants| write!(f, "{assistants}"))?;
         self.years.iter().try_for_each(|years| write!(f, "{years}"))?;
         self.transfer.iter().try_for_each(|transfer| write!(f, "{transfer}"))?;
+        self.retention.iter().try_for_each(|retention| write!(f, "{retention}"))?;
         self.peers.iter().try_for_each(|peers| write!(f, "{peers}"))
     }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-/// An import or an export.
+/// A job that runs while others write.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct TransferPhase {
     /// Its duration. An import lasts until everything is searchable.

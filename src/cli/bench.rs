@@ -48,6 +48,8 @@ pub enum Scenario {
     Years,
     /// An import of Mattermost history and an export, under load and at two sizes: their duration, memory and effect on senders
     Transfer,
+    /// Expire and scrub a history while others write
+    Retention,
 }
 
 /// What is done to the active node.
@@ -123,13 +125,13 @@ pub struct BenchArgs {
     /// Seconds to measure, after a warm-up [default: 10; company, and idling in years: 60; peers, sites, assistants, and send with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100; transfer, 20), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
+    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100; transfer and retention, 20), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
     /// Size of each message body in bytes [default: 200; restart, backup, search and grow: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search, import, grow, transfer), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse and transfer: 200; failover --cluster: 1000]
+    /// Open loop: total sends (send, failover, backup, search, import, grow, transfer, retention), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse, transfer and retention: 200; failover --cluster: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -141,7 +143,7 @@ pub struct BenchArgs {
     /// Start the server with plain HTTP
     #[arg(long, conflicts_with = "url")]
     pub no_tls: bool,
-    /// Messages stored before measuring [default: history, backup, grow, sites, transfer and years 1000000, restart 10000000, search and assistants 100000]
+    /// Messages stored before measuring [default: history, backup, grow, sites, transfer, retention and years 1000000, restart 10000000, search and assistants 100000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub messages: Option<u64>,
     /// Bytes of files stored before measuring (backup, grow) [default: 1000000000]
@@ -219,6 +221,7 @@ impl Scenario {
             Self::Assistants => holdfast_bench::Scenario::Assistants,
             Self::Years => holdfast_bench::Scenario::Years,
             Self::Transfer => holdfast_bench::Scenario::Transfer,
+            Self::Retention => holdfast_bench::Scenario::Retention,
         }
     }
 }

@@ -110,6 +110,24 @@ async fn history_is_imported_and_exported_at_two_sizes() {
 }
 
 #[tokio::test]
+async fn history_expires_and_is_scrubbed_while_others_write() {
+    let options = BenchOptions {
+        program: Some(env!("CARGO_BIN_EXE_holdfast").into()),
+        messages: Some(600),
+        clients: Some(2),
+        rate: Some(50),
+        seconds: Some(1),
+        no_tls: true,
+        ..BenchOptions::new(Scenario::Retention)
+    };
+    let report = tokio::task::spawn_blocking(move || bench::run(options)).await.unwrap().unwrap();
+    assert!(
+        report.passed() && report.retention.is_some_and(|figures| figures.expiry.send_p99_ms.is_some()),
+        "{report}"
+    );
+}
+
+#[tokio::test]
 async fn each_screen_of_the_directory_is_measured() {
     let options = BenchOptions {
         program: Some(env!("CARGO_BIN_EXE_holdfast").into()),

@@ -20,6 +20,7 @@ holdfast=$1 seconds=$2
 "$holdfast" bench abuse
 "$holdfast" bench import --seconds "$seconds"
 "$holdfast" bench transfer
+"$holdfast" bench retention
 "$holdfast" bench directory
 "$holdfast" bench send --pair yes --seconds "$seconds"
 "$holdfast" bench failover --rounds 20

@@ -64,6 +64,7 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Assistants => return Box::pin(assistants::run(options)).await,
         Scenario::Years => return Box::pin(years::run(options)).await,
         Scenario::Transfer => return Box::pin(transfer::run(options)).await,
+        Scenario::Retention => return Box::pin(transfer::retention::run(options)).await,
         _ => {}
     }
     if options.is_comparison() {
@@ -88,7 +89,8 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         | Scenario::Sites
         | Scenario::Assistants
         | Scenario::Years
-        | Scenario::Transfer => {
+        | Scenario::Transfer
+        | Scenario::Retention => {
             unreachable!("they start their own servers, above")
         }
     }

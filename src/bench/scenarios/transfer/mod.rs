@@ -1,6 +1,7 @@
 //! Imports a Mattermost export and exports the history again while others write, at two sizes.
 
 mod mattermost;
+pub(super) mod retention;
 
 use std::cell::Cell;
 use std::ffi::OsStr;
@@ -13,16 +14,19 @@ use super::indexing::until_indexed;
 use super::send::{Manner, people_in_twos};
 use super::{Run, check_room};
 use crate::archive::printed;
+use crate::check::Watched;
 use crate::crew::Crew;
 use crate::limits::{
     BENCH_BODY_BYTES, BENCH_STATUS_MS, BENCH_TRANSFER_CLIENTS, BENCH_TRANSFER_DISK_BYTES, BENCH_TRANSFER_MESSAGES,
     BENCH_TRANSFER_RATE, BENCH_WARMUP_MS,
 };
 use crate::process::{Launch, Process};
-use crate::server::Scratch;
+use crate::server::{Person, Scratch};
 use crate::stats::{Latency, Phase};
 use crate::transfer::{TransferFigures, TransferPhase, TransferSize};
 use crate::{BenchError, BenchOptions, BenchReport, machine};
+
+const INPUT: &str = "mattermost.zip";
 
 pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchError> {
     let messages = options.messages.unwrap_or(BENCH_TRANSFER_MESSAGES);
@@ -41,31 +45,18 @@ struct Stage {
     crew: Crew,
     scratch: Scratch,
     command_pid: Cell<Option<u32>>,
+    watched: Vec<Watched>,
+    searcher: Person,
+    /// The files in the generated history.
+    files: u64,
 }
 
 async fn measure_size(options: &BenchOptions, messages: u64) -> Result<(BenchReport, TransferSize), BenchError> {
-    let (mut run, scratch) = (Run::start(options).await?, Scratch::new()?);
-    let (input, output) = (scratch.path().join("mattermost.zip"), scratch.path().join("export.zip"));
-    run.progress.say(|| format!("generating an export of {messages} messages"));
-    let files = mattermost::write(&input, messages).map_err(BenchError::on_path("write", &input))?;
-    let clients = options.clients.unwrap_or(BENCH_TRANSFER_CLIENTS) / 2 * 2;
-    let (rate, body) = (Some(options.rate.unwrap_or(BENCH_TRANSFER_RATE)), run.body(BENCH_BODY_BYTES));
-    let (watched, plans) = people_in_twos(&mut run, &Manner { clients, body, window: 1, rate, side: None }).await?;
-    let searcher = run.target.people(1, &mut run.progress).await?.remove(0);
-    let crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
-    let mut stage = Stage { crew, scratch, command_pid: Cell::new(None) };
-
-    let wait = async |_: &mut Run<'_>| {
-        tokio::time::sleep(Duration::from_secs(options.seconds())).await;
-        Ok(Value::Null)
-    };
-    let (rest, _) = stage.measure(&mut run, wait).await?;
-    let import = async |run: &mut Run<'_>| {
-        let printed = stage.command(run, "import", &[input.as_ref(), "--yes".as_ref()]).await?;
-        stage.command(run, "import", &["finish".as_ref(), "--yes".as_ref()]).await?;
-        until_indexed(run, &searcher).await.map(|_| printed)
-    };
-    let (import, imported) = stage.measure(&mut run, import).await?;
+    let mut run = Run::start(options).await?;
+    let mut stage = Stage::new(&mut run, messages).await?;
+    let (output, files) = (stage.scratch.path().join("export.zip"), stage.files);
+    let rest = stage.rest(&mut run).await?;
+    let (import, imported) = stage.measure(&mut run, async |run| stage.import(run).await).await?;
     // The export also has the senders' messages, and the one that `until_indexed` searches for.
     let stored = || messages + 1 + stage.crew.stats.acknowledged.get();
     let stored_before = stored();
@@ -81,8 +72,7 @@ async fn measure_size(options: &BenchOptions, messages: u64) -> Result<(BenchRep
     check_count(&mut run, "exported messages", &verified["counts"]["messages"], stored_before..=stored());
     check_count(&mut run, "exported files", &verified["counts"]["files"], files..=files);
 
-    stage.crew.leave().await;
-    run.verify(&stage.crew, &watched, body).await?;
+    stage.verify(&mut run).await?;
     let size = TransferSize { messages, rest_send_p99_ms: rest.send_p99_ms, rest_mb: rest.peak_mb, import, export };
     Ok((run.finish().await, size))
 }
@@ -94,6 +84,42 @@ fn check_count(run: &mut Run<'_>, name: &str, found: &Value, expected: RangeIncl
 }
 
 impl Stage {
+    /// Generates a history, and connects the senders.
+    async fn new(run: &mut Run<'_>, messages: u64) -> Result<Self, BenchError> {
+        let (options, scratch) = (run.options, Scratch::new()?);
+        let input = scratch.path().join(INPUT);
+        run.progress.say(|| format!("generating an export of {messages} messages"));
+        let files = mattermost::write(&input, messages).map_err(BenchError::on_path("write", &input))?;
+        let clients = options.clients.unwrap_or(BENCH_TRANSFER_CLIENTS) / 2 * 2;
+        let (rate, body) = (Some(options.rate.unwrap_or(BENCH_TRANSFER_RATE)), run.body(BENCH_BODY_BYTES));
+        let (watched, plans) = people_in_twos(run, &Manner { clients, body, window: 1, rate, side: None }).await?;
+        let searcher = run.target.people(1, &mut run.progress).await?.remove(0);
+        let crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
+        Ok(Self { crew, scratch, command_pid: Cell::new(None), watched, searcher, files })
+    }
+
+    /// Imports the history, and waits until it is searchable.
+    async fn import(&self, run: &mut Run<'_>) -> Result<Value, BenchError> {
+        let printed =
+            self.command(run, "import", &[self.scratch.path().join(INPUT).as_ref(), "--yes".as_ref()]).await?;
+        self.command(run, "import", &["finish".as_ref(), "--yes".as_ref()]).await?;
+        until_indexed(run, &self.searcher).await.map(|_| printed)
+    }
+
+    async fn rest(&self, run: &mut Run<'_>) -> Result<TransferPhase, BenchError> {
+        let wait = async |run: &mut Run<'_>| {
+            tokio::time::sleep(Duration::from_secs(run.options.seconds())).await;
+            Ok(Value::Null)
+        };
+        Ok(self.measure(run, wait).await?.0)
+    }
+
+    /// Reads back what the senders wrote.
+    async fn verify(&mut self, run: &mut Run<'_>) -> Result<(), BenchError> {
+        self.crew.leave().await;
+        run.verify(&self.crew, &self.watched, run.body(BENCH_BODY_BYTES)).await
+    }
+
     /// Runs a command on the server's data directory, and returns its JSON.
     async fn command(&self, run: &mut Run<'_>, name: &str, arguments: &[&OsStr]) -> Result<Value, BenchError> {
         let data = run.target.data().ok_or_else(|| BenchError::options("this measurement starts its own server"))?;
