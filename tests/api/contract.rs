@@ -128,6 +128,7 @@ async fn unknown_ids_are_404() {
                 "report_id" => "report_not_found",
                 "app_id" => "app_not_found",
                 "approval_id" => "approval_not_found",
+                "hold_id" => "hold_not_found",
                 "task" | "export" => "not_found",
                 _ => "message_not_found",
             };

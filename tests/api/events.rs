@@ -133,7 +133,7 @@ async fn the_examples_are_what_the_server_sends() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let member = owner.invite("member", &[]).await;
     let mut ws = Ws::page(&member.api).await;
-    let mut frames = Vec::new();
+    let mut frames = vec![super::retention::expiry_event().await];
     let channel = owner.channel("private", &[&member]).await;
     frames.push(ws.event("channel.created").await);
     owner.say(&channel, "The tide turns at **six**.").await;

@@ -46,6 +46,7 @@ mod polls;
 mod preferences;
 mod reading;
 mod replies;
+mod retention;
 mod roles;
 mod routes;
 mod rude;

@@ -5,6 +5,7 @@ mod apps;
 mod assistants;
 mod exports;
 mod imports;
+mod retention;
 mod sites;
 
 use std::collections::BTreeSet;
@@ -96,7 +97,7 @@ impl Places {
             // None is set up: `backups.rs` does.
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
             "emoji" => "%F0%9F%91%8D".to_owned(),
-            "job" | "export" | "approval_id" => "77".to_owned(),
+            "job" | "export" | "approval_id" | "hold_id" => "77".to_owned(),
             "task" => "phones".to_owned(),
             other => panic!("a placeholder without a value: {other}"),
         }
@@ -167,6 +168,7 @@ pub(crate) fn all() -> Vec<Route> {
         sites::routes(),
         apps::routes(),
         exports::routes(),
+        retention::routes(),
         assistants::routes(),
         server(),
     ]

@@ -10,6 +10,7 @@ import cluster
 import disks
 import forced
 import pair
+import retention
 import upkeep
 from world import World
 
@@ -121,6 +122,7 @@ PROCEDURES = {
     "restore-with-survivor": Procedure(backups.restore_with_survivor, any_pair, 2),
     "restore-message": Procedure(backups.restore_message, anything, 1),
     "repair-files": Procedure(backups.repair_files, anything, 1),
+    "scrub": Procedure(retention.scrub, anything, 2),
 }
 
 

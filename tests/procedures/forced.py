@@ -7,7 +7,6 @@ from functools import partial
 from pathlib import Path
 
 import cluster
-import oracle
 import pair
 from faults import interrupted
 from machine import Machine
@@ -31,9 +30,13 @@ def write_off(world: World, lost: list[Key]) -> None:
 
     def attempt() -> None:
         node = world.serving()
-        messages = oracle.read(world.load, node).messages
-        if ids := [file["id"] for key in lost for file in messages.get(key, {}).get("files", [])]:
+        with suppress(NotYet):
+            node.run("files", "check")
+        # Unlike the messages, this list also has the files that only the hold keeps.
+        sizes = {len(world.load.model.files[key].content) for key in lost}
+        if ids := [file["id"] for file in node.get("admin/files")["largest"] if file["bytes"] in sizes]:
             node.run("files", "remove", *ids, "--yes")
+            raise NotYet(f"{ids} are still referred to")
 
     with world.load.paused():
         until("the lost files are removed", attempt)

@@ -23,6 +23,7 @@ PASSWORD = "seven quiet harbours"
 OWNER = "mara"
 READER = "ben"  # is added to and removed from private channels
 THUMBS_UP = "%F0%9F%91%8D"
+EXPIRING = "old-"  # starts the messages that expire, which only the hold has to keep
 PAUSE_SECONDS = 0.3
 FILE_BYTES_MIN = 40_000
 
@@ -48,9 +49,21 @@ class Load:
         self.accept_invitation(node, READER).json()
         filler = node.request("POST", "channels", self.token, {"kind": "private", "name": "filler"})
         self.ids["filler"] = filler.json()["channel"]["id"]
-        for action in [self.create_channel, self.toggle_member, self.add_user] * 2 + [self.send, self.send_file] * 8:
+        for action in [self.create_channel, self.toggle_member, self.add_user] * 2:
             with suppress(NotYet):
                 action(node)
+
+    def write_expiring(self, node: Machine) -> None:
+        for room in self.model.present("channel") * 3:
+            body = {"client_id": str(uuid.uuid4()), "body": f"{EXPIRING}{next(self.serial)}."}
+            node.request("POST", f"channels/{self.ids[room.name]}/messages", self.token, body).json()
+            self.model.texts.append(Write(body["body"]))
+
+    def start(self, node: Machine) -> None:
+        for _ in range(8):
+            with suppress(NotYet):
+                self.send(node)
+                self.send_file(node)
         threading.Thread(target=self.run, daemon=True).start()
 
     def sign_in(self, node: Machine) -> None:
@@ -112,6 +125,8 @@ class Load:
             trace(f"  {node} {action} {'/'.join(key)} = {value}: {response.status} at {response.position}")
             if not refused:
                 self.model.history(key).append(Write(value, certain=response.ok, position=response.position))
+                if key.kind == "message":
+                    self.model.texts.append(self.model.history(key)[-1])
         return response.json()
 
     def pick(self, kind: str) -> Key:
@@ -129,7 +144,7 @@ class Load:
         key = Key("message", str(uuid.UUID(int=self.random.getrandbits(128), version=4)), self.pick("channel").name)
         text = f"text-{next(self.serial)}."
         if file:
-            self.model.files[key] = file
+            self.model.files[key], file.text = file, text
         body = {"client_id": key.name, "body": text, "files": [file.upload] if file else []}
         response = node.request("POST", f"channels/{self.ids[key.channel]}/messages", self.token, body)
         self.ids[key.name] = self.record("file" if file else "send", node, response, {key: text})["id"]

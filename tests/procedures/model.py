@@ -24,12 +24,14 @@ class Write:
 class File:
     upload: str
     content: bytes
+    text: str = ""  # of its message, as sent
 
 
 @dataclass
 class Model:
     writes: dict[Key, list[Write]] = field(default_factory=dict)
     files: dict[Key, File] = field(default_factory=dict)
+    texts: list[Write] = field(default_factory=list)  # every version of every message
 
     def history(self, key: Key) -> list[Write]:
         """The last verified write, and all later ones."""
@@ -60,6 +62,7 @@ class Model:
 
     def restore(self, backup: Model) -> None:
         """Returns to the time of a backup. A restore ends all sessions."""
+        self.texts = backup.texts
         for key in self.writes:
             value = None if key.kind == "session" else backup.history(key)[0].value
             self.writes[key] = [Write(value, verified=True)]

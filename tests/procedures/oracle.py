@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from load import OWNER, READER, Load
+from load import EXPIRING, OWNER, READER, Load
 from machine import Machine
 from model import Key, Model
 from report import Failure, NotYet, counts, fail, require, until
@@ -40,6 +40,8 @@ def read_channel(load: Load, node: Machine, channel: Any, view: View) -> None:
         view.values[Key("member", READER, name)] = "exists"
     for message in load.messages(node, channel["id"]):
         if message.get("deleted_ms") and not message.get("body") and not message.get("files"):
+            continue
+        if message["body"].startswith(EXPIRING):
             continue
         key = Key("message", message["client_id"], name)
         view.values[key] = message["body"] + (" (twice)" if key in view.values else "")

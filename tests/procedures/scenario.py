@@ -13,6 +13,7 @@ from random import Random
 
 import network
 import oracle
+import retention
 from catalogue import PROCEDURES, draw
 from report import Failure, NotYet, count, counts, fail, failures
 from world import World
@@ -22,7 +23,7 @@ EVENTS = {"log-trimmed": "the log was trimmed", "filled-from-snapshot": "the boo
 
 
 def play(world: World, seed: int, steps: int, names: list[str]) -> None:
-    world.set_up()
+    retention.set_up(world)
     for step, name in enumerate(itertools.islice(draw(world, Random(f"{seed} plan"), names), steps), 1):
         # Timing changes how many numbers a step draws, which must not change the later steps.
         world.random = Random(f"{seed} step {step}")
@@ -31,7 +32,8 @@ def play(world: World, seed: int, steps: int, names: list[str]) -> None:
         world.settle()
         PROCEDURES[name].run(world)
         world.load.write(3)
-        world.check(everywhere=step == steps)
+        world.check()
+    retention.check(world)
 
 
 def diagnose(world: World) -> None:

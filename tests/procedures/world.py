@@ -33,12 +33,13 @@ class World:
         self.dissolved = False
         self.load = Load(seed, self.nodes)
 
-    def set_up(self) -> None:
+    def set_up(self) -> Machine:
         first = self.new_machine()
         first.start()
         self.load.set_up(first)
         first.number = first.status()["pair"]["member"]
         self.nodes.append(first)
+        return first
 
     def chance(self, probability: float) -> bool:
         return self.random.random() < probability

@@ -39,6 +39,7 @@ class Single:
     def set_up(self) -> None:
         self.nodes.append(self.add_machine())
         self.traffic.set_up(self.nodes[0])
+        self.traffic.start(self.nodes[0])
         self.grow(self.nodes[0])
         self.settle()
         for node in self.entries():

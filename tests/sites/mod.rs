@@ -13,6 +13,7 @@ mod history_import;
 mod large;
 mod office;
 mod rebuild;
+mod retention;
 mod risk;
 mod shapes;
 mod takeover;

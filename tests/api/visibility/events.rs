@@ -161,7 +161,9 @@ async fn cause_all(world: &World) {
 fn every_event_has_a_row() {
     let described = crate::api::events::described(&serde_json::to_value(holdfast::api::openapi()).unwrap());
     // `history` says nothing about anybody. `press.created` happens, but is for a bot that is none of the readers.
-    let rows = EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE).chain(["history", "press.created"]);
+    // `retention::expiry_event` checks the audience of `messages.expired`.
+    let rows =
+        EVENTS.iter().map(|(name, _)| *name).chain(SELECTIVE).chain(["history", "press.created", "messages.expired"]);
     assert_eq!(rows.map(str::to_owned).collect::<BTreeSet<_>>(), described);
 }
 
