@@ -13,6 +13,7 @@ mod cluster;
 mod crash;
 mod media;
 mod restore;
+mod scrub;
 mod sim;
 mod sites;
 mod support;

@@ -16,6 +16,7 @@ mod pace;
 mod program;
 pub mod repository;
 pub mod restore;
+mod retention_list;
 pub mod schedule;
 pub mod service;
 pub mod target;

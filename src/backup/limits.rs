@@ -107,3 +107,12 @@ pub(crate) const RESTORE_DRILL_SCALE_MAX: u64 = 10;
 pub(crate) const RESTORE_PROGRESS_MS: u64 = 500;
 /// Files up to which every incremental backup lists them all. With more, it checks only the new ones.
 pub(crate) const BACKUP_LISTED_FILES_MAX: u64 = 1_000;
+
+/// The largest retention list that is read: the floors of about a million conversations.
+pub(crate) const RETENTION_LIST_BYTES_MAX: usize = 128 << 20;
+/// Retention lists in a repository. A restore falls back to an older one if the newest is damaged.
+pub(crate) const RETENTION_LISTS_KEPT: usize = 8;
+/// The pause after reading the list from the state, as a multiple of the time that it took.
+pub(crate) const RETENTION_LIST_REST_FACTOR: u32 = 50;
+/// The coming runs of a schedule in which its longest gap is sought: more than a week of hourly ones.
+pub(crate) const SCHEDULE_GAP_RUNS: usize = 200;

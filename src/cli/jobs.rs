@@ -50,7 +50,7 @@ fn state(work: &Value) -> String {
     }
 }
 
-fn when(at_ms: u64) -> String {
+pub(super) fn when(at_ms: u64) -> String {
     let at = i64::try_from(at_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     at.map(|at| at.strftime("%Y-%m-%d %H:%M:%SZ").to_string()).unwrap_or_default()
 }

@@ -9,6 +9,7 @@ use futures_util::future::join_all;
 use holdfast_base::config::Config;
 use holdfast_base::tls::ServerTls;
 use holdfast_core::failover::Member;
+use holdfast_core::scrub::row::NodeScrub;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -47,6 +48,7 @@ struct NodeReport {
     unmerged: Counters,
     /// The certificate of the built-in CA.
     ca_pem: String,
+    scrub: Option<NodeScrub>,
 }
 
 /// This node's side of the exchange.
@@ -56,6 +58,7 @@ pub(crate) struct Exchange {
     pub(crate) start_progress_ms: Mutex<BTreeMap<Member, u64>>,
     pub(crate) policies: PolicyStore,
     tls: OnceLock<ServerTls>,
+    scrub: Mutex<Option<NodeScrub>>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
     /// The nodes on the other side of a forced recovery, and when they were last seen.
     rivals: Mutex<Option<(Instant, Vec<Member>)>>,
@@ -99,7 +102,8 @@ impl Group {
                 let (policies, targets) = (exchange.policies.latest(), exchange.targets.lock().clone());
                 let unmerged = self.context.keepers.report(self.member(), !self.unmerged().is_empty());
                 let ca_pem = exchange.tls.get().map(ServerTls::ca_pem).unwrap_or_default();
-                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged, ca_pem }).ok()
+                let scrub = exchange.scrub.lock().clone();
+                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged, ca_pem, scrub }).ok()
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
@@ -162,6 +166,17 @@ impl Group {
                 }
             }
         }
+    }
+
+    /// Sets what this node reports of its scrub.
+    pub fn report_scrub(&self, report: NodeScrub) {
+        *self.context.exchange.scrub.lock() = Some(report);
+    }
+
+    /// What the other nodes have last reported of their scrubs.
+    #[must_use]
+    pub fn scrub_reports(&self) -> Vec<NodeScrub> {
+        self.context.exchange.reports.lock().values().filter_map(|report| report.scrub.clone()).collect()
     }
 
     /// Sets what this node reports of the backup targets, by name.

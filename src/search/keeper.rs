@@ -287,15 +287,18 @@ impl Keeper {
         Ok(())
     }
 
-    /// Once a night, removes the words of edited and deleted messages from the disk.
+    /// Once a night and for a scrub, removes the words of edited and deleted messages from the disk.
     fn sweep(&self, writing: &mut Writing) -> Result<(), SearchError> {
-        let now = now_ms();
-        if !is_sweep_due(writing.at.swept_ms, now, &TimeZone::system()) {
+        let (now, standing) = (now_ms(), *self.shared.standing.lock());
+        let is_wanted = (standing.swept + 1..=writing.at.log_index).contains(&standing.sweep_wanted);
+        if !is_wanted && !is_sweep_due(writing.at.swept_ms, now, &TimeZone::system()) {
             return Ok(());
         }
         let removed = writing.sweep()?;
         writing.at.swept_ms = now;
         writing.commit(self.node.log())?;
+        self.shared.folder.forget_damaged()?;
+        self.shared.standing.lock().swept = writing.at.log_index;
         tracing::info!(messages = removed, "words of edited and deleted messages were removed from the search index");
         Ok(())
     }

@@ -47,6 +47,7 @@ mod query;
 mod rebuild;
 mod replay;
 mod rosters;
+mod scrub;
 mod signature;
 mod simplified;
 mod sources;
@@ -132,6 +133,10 @@ pub struct Standing {
     committed: Option<Instant>,
     /// A commit is running that closely follows the last one.
     is_busy: bool,
+    /// The log index after which a scrub needs a sweep.
+    sweep_wanted: u64,
+    /// The log index of the last sweep since the start.
+    swept: u64,
 }
 
 impl Standing {

@@ -11,6 +11,7 @@ use holdfast_admin::{AdminState, Routers, routers};
 use holdfast_api::pass_through::Upstream;
 use holdfast_api::{App, answer_questions, audit_notes};
 use holdfast_base::ops::durable_file::write_private;
+use holdfast_compliance::scrub::Scrubber;
 use holdfast_services::realtime::CloseReason;
 use holdfast_store::node::Role;
 use tokio::task::JoinHandle;
@@ -51,7 +52,7 @@ impl Service {
         let backups = tokio::spawn(self.app.backups.clone().run(self.app.stopping.clone()));
         let files = tokio::spawn(self.app.files.clone().keep_tidy());
         check_files(&self.app).map_err(failed)?;
-        let upkeep = tokio::spawn(upkeep(&self.app, &self.data, self.site).run(self.app.stopping.clone()));
+        let upkeep = tokio::spawn(maintain(self.app.clone(), upkeep(&self.app, &self.data, self.site)));
         let figures = tokio::spawn(keep_figures(&self.app));
         let search = tokio::spawn(keep_search(&self.app));
         tokio::spawn(self.app.updates.clone().keep_trail(self.app.stopping.clone()));
@@ -142,6 +143,12 @@ fn check_files(app: &AdminState) -> std::io::Result<()> {
 /// Keeps the search index up to date until the server stops.
 fn keep_search(app: &App) -> impl Future<Output = ()> + use<> {
     app.search.clone().run((app.node.clone(), app.group.work().clone()), app.stopping.clone())
+}
+
+/// Runs maintenance and scrubs until the server stops.
+async fn maintain(app: AdminState, upkeep: Upkeep) {
+    let scrubber = Scrubber { app: app.app.clone(), backups: app.backups.clone(), disk: app.disk.clone(), log: Arc::new(upkeep.clone()) };
+    tokio::join!(upkeep.run(app.stopping.clone()), Box::pin(scrubber.run()));
 }
 
 fn upkeep(app: &AdminState, data: &Path, site: u16) -> Upkeep {

@@ -27,6 +27,7 @@ pub(crate) mod positions;
 pub(crate) mod raft;
 pub(crate) mod random;
 pub(crate) mod receiver;
+pub(crate) mod residue;
 pub(crate) mod scheduled;
 pub(crate) mod server;
 pub(crate) mod sites;

@@ -7,6 +7,7 @@ mod log_check;
 mod patrol;
 mod pieces;
 mod plan;
+mod scrub_log;
 mod verified;
 
 use std::path::PathBuf;

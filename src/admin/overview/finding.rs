@@ -40,6 +40,7 @@ pub(crate) enum FindingLevel {
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
 /// `directory_status_hidden` \[the directory\],
+/// `scrub_late` \[the places\], `retention_list_failing` \[targets\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
@@ -203,6 +204,10 @@ pub enum FindingCode {
     FilesNotScanned,
     /// Files with a virus were refused lately.
     VirusFound,
+    /// A node, site or backup target keeps removed text beyond its date.
+    ScrubLate,
+    /// A backup target lacks the current list of holds, floors and erased users.
+    RetentionListFailing,
     /// Several accounts have names that count as one now.
     NamesDouble,
     /// Nobody takes the events of an outgoing webhook, or it was switched off for that.

@@ -1,10 +1,10 @@
 //! Findings about what expires, fills up or is left over: certificates, connections, folders, settings and updates.
 
-use std::path::Path;
 use std::sync::atomic::Ordering;
 
 use holdfast_api::ApiError;
 use holdfast_base::tls::expiry_dates;
+use holdfast_compliance::scrub::{self, ScrubStatus};
 use holdfast_core::broker::Broker;
 use holdfast_core::chat::{audit_log, directories, notices, outgoing};
 use holdfast_core::rows::BackupPlace;
@@ -14,16 +14,15 @@ use super::finding::{Finding, FindingCode as Code};
 use crate::AdminState;
 use crate::limits::{CONNECTIONS_HIGH_SHOWN_MS, STORED_CERTIFICATE_WARN_SECONDS};
 
-/// The names of folders that restores, upgrades and rebuilds leave, inside the data directory or after its name and a dot.
-const SET_ASIDE: [&str; 6] =
-    ["before-restore-", "before-upgrade", "failed-upgrade", "unused-", "state.damaged-", "quarantine"];
-
 pub(super) fn findings(app: &AdminState, now_ms: u64) -> Result<Vec<Finding>, ApiError> {
     let ending = certificates(app)?.into_iter().filter_map(|(name, dates)| {
         let date = jiff::Timestamp::from_second(next_end(&dates, (now_ms / 1_000) as i64)?).ok()?;
         Some(format!("{name}: {}", date.strftime("%F")))
     });
+    let targets = app.backups.settings()?.targets.into_iter().filter(|target| target.enabled).map(|target| target.name);
     let lists = [
+        (Code::ScrubLate, "Removed text may still be stored here (see `holdfast retention scrub --status`)", ScrubStatus::read(&app.app, &app.backups, now_ms)?.late()),
+        (Code::RetentionListFailing, "The list of legal holds and expired messages cannot be stored on these backup targets", targets.filter(|name| app.backups.is_list_failing(name)).collect()),
         (Code::OtherCertificateEnds, "Replace these certificates, which expire soon or have expired", ending.collect()),
         (Code::ConfigWarnings, "Correct these settings and restart the server", app.insight.loaded.warnings.clone()),
         (
@@ -91,26 +90,12 @@ fn certificates(app: &AdminState) -> Result<Vec<(String, Vec<i64>)>, ApiError> {
 }
 
 fn set_aside(app: &AdminState) -> Vec<String> {
-    let data = std::path::absolute(&app.data).unwrap_or_default();
-    let beside = format!("{}.", data.file_name().unwrap_or_default().to_string_lossy());
-    let mut found = [folders(&data, ""), folders(data.parent().unwrap_or(&data), &beside)].concat();
+    let mut found = scrub::set_aside(&app.data);
     // Unmerged records have their own alarm, and must not be deleted.
     if !app.group.unmerged().is_empty() {
         found.retain(|path| !path.ends_with("/quarantine"));
     }
-    found.sort();
     found
-}
-
-fn folders(parent: &Path, prefix: &str) -> Vec<String> {
-    let is_set_aside = |entry: &std::fs::DirEntry| {
-        let name = entry.file_name();
-        let rest = name.to_str().and_then(|name| name.strip_prefix(prefix));
-        rest.is_some_and(|rest| SET_ASIDE.iter().any(|start| rest.starts_with(start)))
-            && entry.path().read_dir().map_or(true, |mut entries| entries.next().is_some())
-    };
-    let entries = parent.read_dir().into_iter().flatten().flatten();
-    entries.filter(is_set_aside).map(|entry| entry.path().display().to_string()).collect()
 }
 
 #[cfg(test)]

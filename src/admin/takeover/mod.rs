@@ -69,7 +69,8 @@ async fn publish_profile(app: &AdminState, site: &Site) -> Result<(), ApiError> 
     let functions = Some(functions::inventory(app)?);
     let (feed, annexes) = (feed::state(view)?, holdfast_core::machine::has_fourth_rules(view)?);
     let (archives, archives_private) = (annexes && feed.settings.on, feed.settings.private);
-    let current = Profile { addresses, links, archives_private, archives, annexes, functions };
+    let scrub = holdfast_compliance::scrub::site_report(&app.app)?;
+    let current = Profile { addresses, links, archives_private, archives, annexes, functions, scrub };
     if profile::of(view, site.number)? != current {
         app.sites.propose(profile::action(Kind::SiteProfile, 0, &current)).await?;
     }

@@ -16,6 +16,7 @@ mod mounted;
 pub mod open;
 mod plan;
 mod resume;
+mod retention;
 pub(crate) mod stage;
 #[cfg(test)]
 mod tests;
@@ -270,11 +271,12 @@ pub fn restore(
     options.check_room(checked.unpacked_bytes())?;
     let mut staging = Staging::resume(&options.destination)?;
     build::remove_unwanted(&checked.plan, &checked.blobs, staging.dir())?;
-    let opened = build_and_open(&source, &checked, staging.dir());
+    // The lists are read last, because a server in use may place a hold meanwhile.
+    let opened = build_and_open(&source, &checked, staging.dir()).and_then(|opened| Ok((opened, retention::Lists::find(options, &checked.plan)?)));
     if matches!(opened, Err(RestoreError::Target(_))) {
         staging.keep();
     }
-    let opened = opened?;
+    let (opened, lists) = opened?;
 
     if let Some(skipped) = &source.skipped {
         checked.blobs.retain(|blob| !skipped.lock().contains(&blob.hash));
@@ -287,7 +289,12 @@ pub fn restore(
     (report.files_missing, report.missing_names) = missing_files(&opened, &checked.blobs)?;
     // A server that is in use keeps its own certificates.
     let new_ca = options.in_use.is_none() && plan.extras().is_empty() && !plan.is_encrypted();
-    let (node, epoch, remaining) = open::begin_again(opened, (plan, by, new_ca), staging.dir())?;
+    report.notes.clone_from(&lists.warnings);
+    let commands = lists.into_commands(opened.node.projection()).map_err(RestoreError::state)?;
+    if !commands.is_empty() {
+        report.notes.push("Expiry is paused until an admin confirms the retention policies and legal holds.".to_owned());
+    }
+    let (node, epoch, remaining) = open::begin_again(opened, (plan, by, new_ca), commands, staging.dir())?;
     (report.checklist, report.site_paused) = (remaining.checklist, remaining.site_paused);
     let cluster: [u8; 16] = data_encoding::HEXLOWER
         .decode(plan.base().cluster.as_bytes())
@@ -301,7 +308,7 @@ pub fn restore(
     if let Some(in_use) = &options.in_use {
         in_use.prepare((staging.dir(), &options.destination), &mut report)?;
     } else {
-        report.notes = complete_configuration(plan, staging.dir())?;
+        report.notes.extend(complete_configuration(plan, staging.dir())?);
     }
     let aside = staging.place(options.force, now_ms())?;
     report.moved_aside = aside.or(report.moved_aside);
@@ -371,7 +378,7 @@ pub fn preview(
     let source = options.source(tell, cancel);
     let checked = check_for_preview(&source, options)?;
     let plan = &checked.plan;
-    let mut warnings = Vec::new();
+    let mut warnings = retention::Lists::find(options, plan)?.warnings;
     for check in
         [stage::check_destination(&options.destination, options.force), options.check_room(checked.unpacked_bytes())]
     {

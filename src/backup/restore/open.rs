@@ -293,13 +293,14 @@ fn count_messages(state: &Projection) -> Result<u64, ViewError> {
 }
 
 /// Begins a new epoch on the restored data, under a number that no member of a pair had, and notes the restore in the log, with who
-/// asked for it. Returns the node's number, the epoch and what remains to be done.
+/// asked for it, followed by the `retention` commands. Returns the node's number, the epoch and what remains to be done.
 ///
 /// # Errors
 /// [`RestoreError`].
 pub(super) fn begin_again(
     opened: Opened,
     (plan, by, new_ca): (&Plan, Option<RestoredBy>, bool),
+    retention: Vec<Command>,
     dir: &Path,
 ) -> Result<(u16, Epoch, Remaining), RestoreError> {
     let before = opened.node.projection().row::<rows::Pair>(Key::Pair).map_err(RestoreError::state)?;
@@ -315,7 +316,7 @@ pub(super) fn begin_again(
         start(dir, cluster_of(plan)?, number)?.0
     };
     let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by, new_ca };
-    let noted = note_restore(&node, epoch, note).and_then(|()| remaining(&node).map_err(RestoreError::state));
+    let noted = note_restore(&node, epoch, note, retention).and_then(|()| remaining(&node).map_err(RestoreError::state));
     node.stop(Duration::from_secs(1));
     noted.map(|tasks| (number, epoch, tasks))
 }
@@ -331,23 +332,26 @@ fn remaining(node: &Node) -> Result<Remaining, holdfast_core::view::ViewError> {
     Ok(Remaining { checklist: checklist::open_tasks(node.projection())?, site_paused })
 }
 
-fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore) -> Result<(), RestoreError> {
+fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore, retention: Vec<Command>) -> Result<(), RestoreError> {
     let failed = |what: &str| RestoreError::Start(format!("the restore could not be noted in the log: {what}"));
     node.activate(epoch.0).map_err(|e| failed(&format!("{e:?}")))?;
-    let deadline = Instant::now() + Duration::from_secs(limits::RESTORE_NOTE_SECONDS_MAX);
+    let deadline = Instant::now() + Duration::from_secs(limits::RESTORE_NOTE_SECONDS_MAX + retention.len() as u64);
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_time().build().map_err(|e| failed(&e.to_string()))?;
     let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::NoteRestore(note)) };
     let propose = async {
         let mut role = node.watch_role();
         role.wait_for(|role| *role == Role::Active).await.map_err(|e| e.to_string())?;
-        // The rules of an older backup would sign this site's users out at every site.
-        if holdfast_core::sites::own(node.projection()).map_err(|e| e.to_string())?.is_some() {
+        // The rules of an older backup would sign this site's users out at every site, and refuse the retention list.
+        if !retention.is_empty() || holdfast_core::sites::own(node.projection()).map_err(|e| e.to_string())?.is_some() {
             let command = Some(Command::RaiseRules(RaiseRules { rules: RULES }));
             node.propose(&Envelope { command, ..envelope.clone() }).await.map_err(|e| format!("{e:?}"))?;
         }
-        let answer = node.propose(&envelope).await.map_err(|e| format!("{e:?}"))?;
-        answer.outcome.map(|_| ()).map_err(|refusal| refusal.code.as_str().to_owned())
+        for command in envelope.command.clone().into_iter().chain(retention) {
+            let answer = node.propose(&Envelope { command: Some(command), ..envelope.clone() }).await.map_err(|e| format!("{e:?}"))?;
+            answer.outcome.map_err(|refusal| refusal.code.as_str().to_owned())?;
+        }
+        Ok::<(), String>(())
     };
     let timed = runtime.block_on(tokio::time::timeout_at(deadline.into(), propose));
     timed.map_err(|_| failed("it takes too long"))?.map_err(|what| failed(&what))

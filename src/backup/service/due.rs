@@ -3,7 +3,7 @@
 
 use holdfast_core::rows::{BackupSchedule, Backups, ScheduledKind};
 
-use crate::limits::{BACKUP_CONTINUOUS_SECONDS, BACKUP_RETRY_SECONDS, BACKUP_RETRY_SECONDS_MAX};
+use crate::limits::{BACKUP_CONTINUOUS_SECONDS, BACKUP_RETRY_SECONDS, BACKUP_RETRY_SECONDS_MAX, SCHEDULE_GAP_RUNS};
 use crate::schedule::{Schedule, ScheduleError};
 
 /// What is known of a target.
@@ -28,6 +28,11 @@ pub(super) struct Done {
 }
 
 impl Done {
+    /// Until when no full backup is tried, after one did not fit.
+    pub(super) fn full_rests_until_ms(&self) -> u64 {
+        rests_until_ms((self.full_failures, self.full_failed_ms), FULL_REST_SECONDS_MAX)
+    }
+
     /// Until when the target is left alone after failures: twice as long each time, up to half an hour.
     #[must_use]
     pub(super) fn rests_until_ms(&self) -> u64 {
@@ -97,14 +102,11 @@ impl Plan {
         if self.is_paused(now_ms) || now_ms < done.rests_until_ms() {
             return None;
         }
-        let ours =
-            self.schedules.iter().filter(|(row, _)| row.targets.is_empty() || row.targets.iter().any(|t| t == target));
         let mut found: Option<Due> = None;
-        for (row, schedule) in ours {
+        for (row, schedule) in self.schedules_of(target) {
             let full = row.kind() == ScheduledKind::Full;
             // The small ones go on meanwhile.
-            let rest = (done.full_failures, done.full_failed_ms);
-            if full && now_ms < rests_until_ms(rest, FULL_REST_SECONDS_MAX) {
+            if full && now_ms < done.full_rests_until_ms() {
                 continue;
             }
             let done_ms = if full { done.full_ms } else { done.any_ms.max(done.looked_ms) };
@@ -119,6 +121,19 @@ impl Plan {
             return Some(Due { full: false, schedule: String::new() });
         }
         found
+    }
+
+    fn schedules_of(&self, target: &str) -> impl Iterator<Item = &(BackupSchedule, Schedule)> {
+        self.schedules.iter().filter(move |(row, _)| row.targets.is_empty() || row.targets.iter().any(|t| t == target))
+    }
+
+    /// The longest time between two backups of a target; `None`: none is scheduled.
+    pub(super) fn longest_gap_ms(&self, target: &str, now_ms: u64) -> Option<u64> {
+        let gaps = self.schedules_of(target).filter_map(|(_, schedule)| {
+            let runs = schedule.upcoming(now_ms, SCHEDULE_GAP_RUNS);
+            runs.iter().zip(runs.iter().skip(1)).map(|(run, next)| next.saturating_sub(*run)).max()
+        });
+        gaps.chain(self.continuous.then_some(BACKUP_CONTINUOUS_SECONDS * 1_000)).min().filter(|_| !self.is_paused(now_ms))
     }
 
     /// Whether a drill is due at a target that has backups.

@@ -22,10 +22,12 @@ pub(super) const CONTINUOUS: &str = "continuous";
 pub(super) const RETENTION: &str = "retention";
 /// The cause of a drill at its time.
 pub(super) const DRILL: &str = "drill";
+/// The cause of a backup that a scrub needs.
+pub(super) const SCRUB: &str = "scrub";
 
 /// Whether nobody asked for it.
 pub(super) fn is_automatic(cause: &str) -> bool {
-    cause.starts_with(SCHEDULE) || [CONTINUOUS, RETENTION, DRILL].contains(&cause)
+    cause.starts_with(SCHEDULE) || [CONTINUOUS, RETENTION, DRILL, SCRUB].contains(&cause)
 }
 
 /// What a job does.

@@ -178,6 +178,8 @@ pub(super) struct Look {
     pub at_ms: u64,
     /// The backups that are to be believed, the oldest first. After a failure: those that were there before.
     pub backups: Vec<Seen>,
+    /// The first log record of each of them.
+    pub log_firsts: Vec<u64>,
     /// The newest one, when it is not to be believed, and why.
     pub damaged: Option<String>,
     /// When the newest drill was made, in Unix milliseconds; 0: never.
@@ -244,6 +246,7 @@ impl Look {
         Ok(Self {
             at_ms: now_ms,
             backups,
+            log_firsts: listed.iter().filter_map(|one| Some(one.manifest.as_ref().ok()?.log_first)).collect(),
             damaged,
             drill_ms,
             good_drill_ms,

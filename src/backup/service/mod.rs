@@ -18,6 +18,8 @@ mod mounted;
 mod others;
 mod preview;
 mod repair;
+mod retention_lists;
+mod scrub;
 mod stand_in;
 mod status;
 mod work;
@@ -47,6 +49,7 @@ pub use jobs::{Job, JobKind, JobOutcome, JobState};
 pub use look::{Seen, SeenDrill};
 pub use others::AllJobs;
 pub use preview::Kept;
+pub use scrub::OlderBackups;
 pub use status::BackupStatus;
 pub use status::TargetStatus;
 pub use work::{pruned, verified};
@@ -125,6 +128,7 @@ impl Held {
 struct Inner {
     options: BackupOptions,
     board: Board,
+    lists: retention_lists::Lists,
     held: Mutex<HashMap<String, Held>>,
     duty: Mutex<Duty>,
     /// What the log was told last: alarms are told once.
@@ -213,6 +217,7 @@ impl BackupService {
         Ok(Self(Arc::new(Inner {
             options,
             board,
+            lists: retention_lists::Lists::default(),
             held: Mutex::default(),
             duty: Mutex::new(Duty::Elsewhere("the pair's state is not known yet")),
             told: Mutex::default(),
@@ -407,6 +412,15 @@ impl BackupService {
 
     /// Works until `shutdown`, then stops the jobs that run.
     pub async fn run(self, shutdown: CancellationToken) {
+        tokio::join!(shutdown.run_until_cancelled(self.keep_list()), self.keep_ticking(&shutdown));
+    }
+
+    /// Has the targets checked more often for a while, because an admin is waiting for news.
+    pub fn watch(&self) {
+        self.0.asked_ms.store(now_ms(), Ordering::Relaxed);
+    }
+
+    async fn keep_ticking(&self, shutdown: &CancellationToken) {
         let mut tick = tokio::time::interval(Duration::from_millis(BACKUP_TICK_MS));
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
@@ -441,7 +455,11 @@ impl BackupService {
         for target in settings.targets.iter().filter(|target| target.enabled) {
             self.look_if_old(target, now);
             if duty.is_here() || self.stands_in(target, (&plan, now)).await {
+                self.begin_for_scrub(&plan, target, now)?;
                 self.begin_due(&plan, target, now);
+            }
+            if duty.is_here() || self.0.options.node.leads() || self.is_list_failing(&target.name) {
+                self.store_list_if_changed(target);
             }
         }
         let taken = self.taken_elsewhere().await;
@@ -573,6 +591,9 @@ impl BackupService {
         };
         let tell = |progress| self.0.board.progress(job.id, progress);
         let ended = work.carry_out(job, (&tell, cancel));
+        if matches!(job.work, JobKind::Backup { .. }) && ended.state == JobState::Done {
+            self.store_list_now(target, cancel);
+        }
         // Whoever stops a job may do so because its target does not answer.
         if !cancel.is_cancelled() {
             self.look_in_lane(target);

@@ -92,7 +92,7 @@ impl BackupService {
     pub fn status(&self) -> Result<BackupStatus, ViewError> {
         let now = now_ms();
         let (settings, organisation) = (self.settings()?, self.organisation()?);
-        self.0.asked_ms.store(now, std::sync::atomic::Ordering::Relaxed);
+        self.watch();
         let (plan, _) = Plan::new(&settings, &organisation.time_zone);
         let held = self.0.held.lock().clone();
         let targets: Vec<_> =

@@ -46,6 +46,11 @@ fn rows(view: &dyn View, first: u64, last: u64, limit: usize) -> Result<Vec<(u64
     Ok(found.into_iter().map(|(key, row)| (key.rank() as u64, row)).collect())
 }
 
+/// When the oldest stored event happened, in Unix milliseconds.
+pub(crate) fn oldest_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
+    Ok(rows(view, 0, u64::MAX, 1)?.first().map(|(_, row)| row.at_ms))
+}
+
 /// The next events to remove, from a log index on.
 pub fn expired(view: &dyn View, first: u64, now_ms: u64) -> Result<Option<Trim>, ViewError> {
     let (feed, mut events, mut last) = (state(view)?, 0, None);

@@ -31,6 +31,9 @@ pub struct Profile {
     /// The local functions that it uses. Version 0.2 does not publish them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub functions: Option<super::local::Inventory>,
+    /// How far its nodes have erased removed data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scrub: Option<crate::scrub::row::SiteScrub>,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {

@@ -213,6 +213,25 @@ impl SearchIndex {
         Ok(())
     }
 
+    /// Erases the vectors of all texts that the state no longer has. A file that no model uses is removed. Blocks.
+    ///
+    /// # Errors
+    /// A failing state or disk.
+    pub fn scrub_embeddings(&self, view: &impl View) -> Result<(), SearchError> {
+        let embeddings = &self.0.embeddings;
+        let _writer = embeddings.progress.lock();
+        let Some(file) = embeddings.file.lock().clone() else {
+            return if embeddings.path.exists() { embeddings.remove() } else { Ok(()) };
+        };
+        let mut messages = Vec::from_iter(file.read().keys(..).map(|key| (key.channel, key.place)));
+        messages.dedup();
+        for (channel, place) in messages {
+            let plan = EmbeddingPlan { model: "", channels: &[channel], accept: &|_, _| true };
+            Reconciler { view, plan: &plan, embeddings, attachments: &self.0.attachments, file: &file }.reconcile(channel, place, 0)?;
+        }
+        std::fs::File::open(&embeddings.path).and_then(|file| file.sync_data()).map_err(embeddings.error("sync"))
+    }
+
     /// How far the embeddings are. Does not block.
     #[must_use]
     pub fn embedding_status(&self) -> EmbeddingStatus {

@@ -126,7 +126,7 @@ impl<V: View> Reconciler<'_, V> {
     }
 
     /// Erases the passages that a message no longer has, and returns up to `max` that the file lacks.
-    fn reconcile(&self, channel: ChannelId, place: Place, max: usize) -> Result<Passages, SearchError> {
+    pub(super) fn reconcile(&self, channel: ChannelId, place: Place, max: usize) -> Result<Passages, SearchError> {
         let allowed = self.plan.channels.contains(&channel).then_some(channel);
         let message = source_message(self.view, place, allowed.as_slice(), self.plan.accept)?;
         let files = if message.is_some() { self.attachments.of(self.view, place)? } else { Vec::new() };

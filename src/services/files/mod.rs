@@ -10,6 +10,7 @@ mod in_threads;
 mod quota;
 mod receive;
 mod scanner;
+mod scrub;
 mod sites;
 mod sweep;
 pub mod texts;

@@ -327,6 +327,17 @@ impl Uploads {
         Ok(())
     }
 
+    /// Forgets the uploads that were sent and whose content has been deleted since.
+    pub(super) fn forget_sent(&self, is_deleted: impl Fn(&BlobHash) -> Result<bool, FileError>) -> Result<(), FileError> {
+        let sent = Vec::from_iter(self.known.lock().values().filter(|upload| upload.sent).cloned());
+        for upload in sent {
+            if upload.hash().map_or(Ok(false), |hash| is_deleted(&hash))? {
+                self.forget(&upload.id)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Forgets uploads with which nobody has gone on for long.
     pub(super) fn expire(self: &Arc<Self>, now_ms: u64) -> io::Result<()> {
         let is_old = |upload: &Upload| {

@@ -284,6 +284,7 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
                 | Command::EnterByDirectory(_)
                 | Command::UseFactor(_)
                 | Command::NoteAudit(_)
+                | Command::Scrub(_)
                 | Command::Feed(_)
         )
     )
@@ -443,6 +444,12 @@ impl Node {
             tracing::warn!(%error, "cannot store the lineage of the trimmed records");
         }
         self.shared.queue.push_trim(index);
+        self.kick();
+    }
+
+    /// Starts a new log segment, soon. Does nothing on a full disk.
+    pub fn seal_log(&self) {
+        self.shared.queue.push_seal();
         self.kick();
     }
 

@@ -86,11 +86,13 @@ pub(super) struct Work {
     pub(super) term: u64,
     /// Segments whose records are all below this index go.
     pub(super) trim_below: Option<u64>,
+    /// The last segment is to be sealed.
+    pub(super) seal: bool,
 }
 
 impl Work {
     pub(super) const fn is_empty(&self) -> bool {
-        self.proposals.is_empty() && self.received.is_empty() && self.tasks.is_empty() && self.trim_below.is_none()
+        self.proposals.is_empty() && self.received.is_empty() && self.tasks.is_empty() && self.trim_below.is_none() && !self.seal
     }
 }
 
@@ -195,6 +197,12 @@ impl Queue {
     /// Waits so long, unless the queue is closed first (`true`). Only for the log thread.
     pub(super) fn closes_within(&self, time: std::time::Duration) -> bool {
         !self.arrived.wait_while_for(&mut self.waiting.lock(), |waiting| !waiting.closed, time).timed_out()
+    }
+
+    /// Has the last segment sealed when the log thread comes to it.
+    pub(super) fn push_seal(&self) {
+        self.waiting.lock().work.seal = true;
+        self.arrived.notify_one();
     }
 
     /// Has the log trimmed when its thread comes to it.

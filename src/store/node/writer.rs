@@ -81,6 +81,13 @@ impl LogThread {
                 return false;
             }
         }
+        if work.seal
+            && let Err(error) = self.shared.disk.during(|| self.log.seal_segment())
+            && !matches!(error, LogError::DiskFull { .. })
+        {
+            self.shared.fatal(&error.to_string());
+            return false;
+        }
         if let Some(below) = work.trim_below
             && !self.trim(below)
         {

@@ -193,6 +193,14 @@ impl LogWriter {
         self.guarded(|writer| writer.trim_now(index))
     }
 
+    /// Seals the last segment, unless it is empty, so that its entries can be trimmed.
+    ///
+    /// # Errors
+    /// As [`LogWriter::append`].
+    pub(crate) fn seal_segment(&mut self) -> Result<(), LogError> {
+        self.guarded(|writer| if writer.active.as_ref().is_some_and(|active| active.before.index == active.last.index) { Ok(()) } else { writer.roll(0) })
+    }
+
     /// Removes every entry above `index`, durably. Readers that were made before must not read beyond `index`.
     ///
     /// # Errors

@@ -16,11 +16,13 @@ fn fingerprint(state: &Path) -> io::Result<String> {
     Ok(format!("{} {}.{:09}\n", db.len(), db.ctime(), db.ctime_nsec()))
 }
 
+pub(super) fn sync_files(state: &Path) -> io::Result<()> {
+    std::fs::read_dir(state)?.try_for_each(|file| std::fs::File::open(file?.path())?.sync_all())
+}
+
 /// Syncs every file of the state, then writes the marker.
 pub(super) fn mark(state: &Path) -> io::Result<()> {
-    for file in std::fs::read_dir(state)? {
-        std::fs::File::open(file?.path())?.sync_all()?;
-    }
+    sync_files(state)?;
     write_private(&state.join(MARKER), fingerprint(state)?.as_bytes())
 }
 

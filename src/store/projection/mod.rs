@@ -20,6 +20,7 @@ mod overlay;
 mod past;
 mod reads;
 mod redo;
+mod rewrite;
 mod scan;
 mod sled_store;
 pub mod snapshot;

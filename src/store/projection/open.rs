@@ -12,6 +12,7 @@ use holdfast_core::view::{Direction, StateHash};
 use super::error::ProjectionError;
 use super::handle::{Applied, Projection, Shared};
 use super::meta::{META_KEY, Meta, boot_id};
+use super::rewrite::Rewritable;
 use super::scan;
 use super::sled_store::SledStore;
 use super::snapshot;
@@ -139,7 +140,7 @@ impl Projection {
             return Err(ProjectionError::Damaged { path: options.state.clone(), what });
         }
         let was_closed = store.was_closed;
-        Self::check_and_start(Box::new(store), options, was_closed)
+        Self::check_and_start(Box::new(Rewritable::new(store)), options, was_closed)
     }
 
     /// Moves the state aside (to `state.damaged-<unix ms>`; an older one goes) and starts from the newest good snapshot, or
@@ -186,7 +187,7 @@ impl Projection {
             // What is left has no meta row, so it would be refused anyway.
             let _ = std::fs::remove_dir_all(&options.state);
         })?;
-        Self::open_on(Box::new(store), options)
+        Self::open_on(Box::new(Rewritable::new(store)), options)
     }
 
     /// An empty state on the memory twin of the store: the same projection, of which nothing is left after the last handle.

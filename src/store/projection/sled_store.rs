@@ -29,7 +29,8 @@ const FAILED: &str = "failed";
 pub(crate) struct SledStore {
     db: Option<sled::Db>,
     file: File,
-    path: PathBuf,
+    /// Where it is now. After a rewrite, the path that sled knows no longer exists.
+    pub(super) path: PathBuf,
     existed: bool,
     control: Mutex<Control>,
     collector: Mutex<Option<Collector>>,
@@ -294,8 +295,7 @@ impl Store for SledStore {
     }
 
     fn bytes_on_disk(&self) -> Result<u64, ProjectionError> {
-        let db = self.db()?;
-        fenced("measure", || db.size_on_disk())
+        fenced("measure", || Ok(self.file.metadata()?.len()))
     }
 
     fn distrust(&self, why: &str) {

@@ -48,6 +48,11 @@ pub(crate) trait Store: Send + Sync + 'static {
 
     /// Records that everything is synced, and that nothing more will be applied.
     fn close(&self) {}
+
+    /// Itself, if it has files that can be rewritten.
+    fn rewritable(&self) -> Option<&super::rewrite::Rewritable> {
+        None
+    }
 }
 
 /// Whether the range can hold any key at all (maps panic on reversed ranges).

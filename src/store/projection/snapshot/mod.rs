@@ -199,6 +199,19 @@ fn remove_old(snapshots: &Path) -> Result<(), ProjectionError> {
     Ok(())
 }
 
+/// Deletes unfinished snapshots, and those before the record `index`. The log must not continue any of them.
+///
+/// # Errors
+/// [`ProjectionError::Io`] when the disk refuses.
+pub fn remove_below(snapshots: &Path, index: u64) -> Result<(), ProjectionError> {
+    let (_writing, first_kept) = (WRITING.lock(), snapshots.join(format!("{index:020}")));
+    remove_unfinished(snapshots)?;
+    for old in list_snapshots(snapshots)?.iter().filter(|dir| **dir < first_kept) {
+        std::fs::remove_dir_all(old).map_err(|e| ProjectionError::io("remove", old, &e))?;
+    }
+    sync_dir(snapshots)
+}
+
 fn stored_meta(store: &dyn Store, identity: &Identity, path: &Path) -> Result<Meta, ProjectionError> {
     let bytes = store.get(META_KEY)?.unwrap_or_default();
     Meta::from_bytes(&bytes, path, identity.cluster)

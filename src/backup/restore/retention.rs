@@ -1,0 +1,67 @@
+//! Finds the retention lists that a restore applies, so that an old backup brings nothing back and forgets no hold. An unusable list
+//! must never prevent the restore, nor pass unmentioned.
+
+use std::io::ErrorKind;
+
+use holdfast_core::command::Command;
+use holdfast_core::retention::manifest;
+use holdfast_core::view::{View, ViewError};
+
+use super::first_run::FirstRun;
+use super::{Plan, RestoreError, RestoreOptions};
+use crate::BackupError;
+use crate::retention_list::{self, RetentionList};
+
+/// The newest list of the repository, and that of the data directory which is replaced.
+#[derive(Default)]
+pub(super) struct Lists {
+    lists: Vec<RetentionList>,
+    /// What the admin has to know.
+    pub(super) warnings: Vec<String>,
+}
+
+impl Lists {
+    pub(super) fn find(options: &RestoreOptions, plan: &Plan) -> Result<Self, RestoreError> {
+        let (place, mut found, mut unusable) = (options.repository.place(), Self::default(), None);
+        for (_, path) in retention_list::stored(place).map_err(RestoreError::Target)?.iter().rev().take(crate::limits::RETENTION_LISTS_KEPT) {
+            match RetentionList::fetch(place, path, &plan.signer, &options.keys) {
+                Ok(list) => {
+                    found.lists.push(list);
+                    break;
+                }
+                Err(BackupError::Target(error)) => return Err(RestoreError::Target(error)),
+                Err(error) => unusable = unusable.or(Some(error.to_string())),
+            }
+        }
+        let destination = options.destination.as_path();
+        let data = destination.parent().filter(|parent| FirstRun::destination(parent) == destination);
+        // A running server, and a restore to a mount point, build the new data inside the old.
+        for dir in data.into_iter().chain([destination]) {
+            match RetentionList::read_local(dir) {
+                Ok(list) => found.lists.push(list),
+                Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
+                Err(error) => unusable = unusable.or(Some(format!("{}: {error}", retention_list::local_path(dir).display()))),
+            }
+        }
+        found.lists.retain(|list| data_encoding::HEXLOWER.encode(&list.origin.cluster) == plan.base().cluster);
+        found.lists.sort_by(|one, other| one.origin.cmp(&other.origin));
+        found.warnings.extend(unusable.map(|why| {
+            format!("The newest retention list cannot be read ({why}). Expired messages and erased people may return, and legal holds may be missing: check them before users sign in.")
+        }));
+        if found.lists.iter().any(|list| !list.manifest.holds.is_empty()) {
+            let text = "A legal hold exists. It stays in force, but evidence from after the restored moment is not in the restored data: keep the replaced data and the newer backups.";
+            found.warnings.push(text.to_owned());
+        }
+        Ok(found)
+    }
+
+    /// The commands that merge the lists into a restored state. Without a list, the state's own pauses expiry.
+    pub(super) fn into_commands(self, restored: &dyn View) -> Result<Vec<Command>, ViewError> {
+        let mut manifests = Vec::from_iter(self.lists.into_iter().map(|list| list.manifest).filter(|one| !one.is_empty()));
+        manifests.dedup();
+        if manifests.is_empty() {
+            manifests.extend(Some(manifest::read(restored)?).filter(|own| !own.is_empty()));
+        }
+        Ok(manifests.into_iter().flat_map(manifest::Manifest::into_commands).collect())
+    }
+}

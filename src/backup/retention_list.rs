@@ -1,0 +1,140 @@
+//! The list of policies, floors, holds and erased users, which outlives a restore to an earlier time. A repository has it signed in
+//! `retention/`, and a data directory in `backup/retention-list`. Must never accept a list of another signer or installation.
+
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::retention::manifest::Manifest;
+use prost::Message as _;
+
+use crate::BackupError;
+use crate::crypt::{Encrypting, Identity, Recipient, decrypt};
+use crate::limits::{RETENTION_LIST_BYTES_MAX, RETENTION_LISTS_KEPT};
+use crate::manifest::{Signer, check_signature};
+use crate::repository::{Place, Repository};
+use crate::target::TargetError;
+
+/// Where a list was read. Later ones compare greater.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, prost::Message)]
+pub(crate) struct Origin {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) cluster: Vec<u8>,
+    /// The ID of the last restore, which starts another history.
+    #[prost(fixed64, tag = "2")]
+    pub(crate) restore: u64,
+    #[prost(uint64, tag = "3")]
+    pub(crate) epoch: u64,
+    #[prost(uint64, tag = "4")]
+    pub(crate) index: u64,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct RetentionList {
+    #[prost(message, required, tag = "1")]
+    pub(crate) origin: Origin,
+    #[prost(message, required, tag = "2")]
+    pub(crate) manifest: Manifest,
+}
+
+/// A list in a repository.
+#[derive(Clone, PartialEq, prost::Message)]
+struct Sealed {
+    #[prost(message, required, tag = "1")]
+    origin: Origin,
+    /// The [`Manifest`].
+    #[prost(bytes = "vec", tag = "2")]
+    content: Vec<u8>,
+    #[prost(bool, tag = "3")]
+    is_encrypted: bool,
+    #[prost(string, tag = "4")]
+    signer: String,
+    #[prost(string, tag = "5")]
+    signature: String,
+}
+
+fn unusable(path: &str, what: &dyn std::fmt::Display) -> BackupError {
+    BackupError::Part { path: path.to_owned(), what: what.to_string() }
+}
+
+impl Sealed {
+    /// Includes the path, so that an old list cannot be renamed to the newest.
+    fn signed_bytes(&self, path: &str) -> Vec<u8> {
+        [path.as_bytes(), b"\n", &Self { signature: String::new(), ..self.clone() }.encode_to_vec()].concat()
+    }
+
+    fn fetch(place: &dyn Place, path: &str, fingerprint: &str) -> Result<Self, BackupError> {
+        let bytes = match place.read(path, RETENTION_LIST_BYTES_MAX) {
+            Err(error @ TargetError::TooLarge { .. }) => return Err(unusable(path, &error)),
+            read => read?,
+        };
+        let sealed = Self::decode(&bytes[..]).map_err(|error| unusable(path, &error))?;
+        let is_signed = check_signature(&sealed.signer, &sealed.signed_bytes(path), &sealed.signature).is_ok_and(|found| found == fingerprint);
+        if is_signed { Ok(sealed) } else { Err(unusable(path, &"it is not signed by the key of the backups")) }
+    }
+}
+
+/// The numbers and paths of the lists in a repository, the oldest first. A path is `retention/<number>-<digest>`.
+pub(crate) fn stored(place: &dyn Place) -> Result<Vec<(u32, String)>, TargetError> {
+    let number = |path: &str| path.strip_prefix("retention/")?.split_once('-')?.0.parse().ok();
+    let mut found = Vec::from_iter(place.list("retention")?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
+    found.sort();
+    Ok(found)
+}
+
+pub(crate) fn local_path(data: &Path) -> PathBuf {
+    data.join("backup").join("retention-list")
+}
+
+impl RetentionList {
+    /// Writes it into a data directory, followed by its BLAKE3.
+    pub(crate) fn write_local(&self, data: &Path) -> io::Result<()> {
+        let bytes = self.encode_to_vec();
+        write_private(&local_path(data), &[&bytes[..], blake3::hash(&bytes).as_bytes()].concat())
+    }
+
+    pub(crate) fn read_local(data: &Path) -> io::Result<Self> {
+        let bytes = std::fs::read(local_path(data))?;
+        let intact = bytes.split_last_chunk::<{ blake3::OUT_LEN }>().filter(|(body, hash)| blake3::hash(body) == **hash);
+        intact.and_then(|(body, _)| Self::decode(body).ok()).ok_or_else(|| io::Error::other("it is damaged"))
+    }
+
+    pub(crate) fn fetch(place: &dyn Place, path: &str, fingerprint: &str, keys: &[Identity]) -> Result<Self, BackupError> {
+        let Sealed { origin, mut content, is_encrypted, .. } = Sealed::fetch(place, path, fingerprint)?;
+        if is_encrypted {
+            let encrypted = std::mem::take(&mut content);
+            decrypt(&encrypted[..], keys)?.read_to_end(&mut content).map_err(|error| unusable(path, &error))?;
+        }
+        Ok(Self { origin, manifest: Manifest::decode(&content[..]).map_err(|error| unusable(path, &error))? })
+    }
+
+    /// Stores it, unless the repository's newest list is intact and the same or later.
+    pub(crate) fn store(&self, repository: &Repository, signer: &Signer, recipients: &[Recipient]) -> Result<(), BackupError> {
+        let (place, mut content) = (repository.place(), self.manifest.encode_to_vec());
+        let keys: String = recipients.iter().map(ToString::to_string).collect();
+        // With the secret key in it, the name does not confirm a guess at who is on hold.
+        let digest = blake3::hash(&[signer.pkcs8(), keys.as_bytes(), &content].concat()).to_hex();
+        let older = stored(place)?;
+        let is_current = older.last().map_or(self.manifest.is_empty(), |(_, path)| {
+            Sealed::fetch(place, path, &signer.fingerprint()).is_ok_and(|Sealed { origin, .. }| {
+                path.ends_with(digest.as_str()) || origin.restore == self.origin.restore && origin > self.origin
+            })
+        });
+        if is_current {
+            return Ok(());
+        }
+        let number = older.last().map_or(Ok(1), |(last, path)| last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high")))?;
+        let (path, is_encrypted) = (format!("retention/{number:010}-{digest}"), !recipients.is_empty());
+        if is_encrypted {
+            let plain = std::mem::take(&mut content);
+            Encrypting::new(&plain[..], recipients)?.read_to_end(&mut content).map_err(|error| unusable(&path, &error))?;
+        }
+        let mut sealed = Sealed { origin: self.origin.clone(), content, is_encrypted, signer: signer.public_key(), signature: String::new() };
+        sealed.signature = signer.sign(&sealed.signed_bytes(&path));
+        place.put(&path, &mut &sealed.encode_to_vec()[..])?;
+        place.settle()?;
+        Sealed::fetch(place, &path, &signer.fingerprint())?;
+        let mut surplus = older.iter().rev().skip(RETENTION_LISTS_KEPT - 1).filter(|_| !repository.is_append_only());
+        Ok(surplus.try_for_each(|(_, path)| place.remove(path))?)
+    }
+}

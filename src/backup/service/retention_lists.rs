@@ -1,0 +1,111 @@
+//! Keeps the [retention list](crate::retention_list) current in the data directory and on the targets.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use holdfast_core::keys::Key;
+use holdfast_core::retention::manifest;
+use holdfast_core::rows::{BackupTarget, Reference};
+use holdfast_core::view::{ViewError, ViewExt as _};
+use parking_lot::Mutex;
+use tokio_util::sync::CancellationToken;
+
+use super::{BackupService, look, mounted};
+use crate::crypt::Recipient;
+use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
+use crate::manifest::Signer;
+use crate::retention_list::{Origin, RetentionList, local_path};
+
+/// What this node has stored.
+#[derive(Default)]
+pub(super) struct Lists {
+    /// `None` while retention, holds and erasure are unused.
+    current: Mutex<Option<Arc<RetentionList>>>,
+    /// By target.
+    attempts: Mutex<BTreeMap<String, Attempt>>,
+}
+
+struct Attempt {
+    list: Arc<RetentionList>,
+    failed: Option<Instant>,
+    is_running: bool,
+}
+
+impl BackupService {
+    /// Follows the state until it is dropped.
+    pub(super) async fn keep_list(&self) {
+        let mut read_at = 0;
+        loop {
+            let (begun, applied, service) = (Instant::now(), self.0.options.node.applied_index(), self.clone());
+            if applied != read_at && matches!(tokio::task::spawn_blocking(move || service.refresh_list()).await, Ok(Ok(true))) {
+                read_at = applied;
+            }
+            let rest = (begun.elapsed() * RETENTION_LIST_REST_FACTOR).min(Duration::from_secs(BACKUP_RETRY_SECONDS));
+            tokio::time::sleep(rest.max(Duration::from_millis(BACKUP_TICK_MS))).await;
+        }
+    }
+
+    /// Reads the list from the state. Returns whether the data directory has it.
+    fn refresh_list(&self) -> Result<bool, ViewError> {
+        let (options, mut current) = (&self.0.options, self.0.lists.current.lock());
+        let view = options.node.projection();
+        let (applied, manifest) = (view.applied(), manifest::read(view)?);
+        if current.is_none() && manifest.is_empty() && !local_path(&options.data).exists() {
+            return Ok(true);
+        }
+        let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
+        let origin = Origin { cluster: options.cluster.to_vec(), restore, epoch: applied.epoch, index: applied.index };
+        current.take_if(|list| list.manifest != manifest);
+        let list = current.get_or_insert_with(|| Arc::new(RetentionList { origin, manifest }));
+        Ok(RetentionList::read_local(&options.data).is_ok_and(|local| local == **list) || list.write_local(&options.data).is_ok())
+    }
+
+    /// Stores a changed list in the background, also while a long job runs on the target.
+    pub(super) fn store_list_if_changed(&self, target: &BackupTarget) {
+        let Some(list) = self.0.lists.current.try_lock().and_then(|current| current.clone()) else { return };
+        // An unreachable target has its own alarm, and an empty one gets the list with its first backup.
+        let is_ready = |look: &look::Look| look.error.is_none() && !look.backups.is_empty();
+        if !self.0.held.lock().get(&target.name).and_then(|held| held.look.as_ref()).is_some_and(is_ready) {
+            return;
+        }
+        let mut attempts = self.0.lists.attempts.lock();
+        let last = attempts.get(&target.name);
+        let failed = last.and_then(|last| last.failed);
+        let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= BACKUP_RETRY_SECONDS);
+        if last.is_none_or(|last| !last.is_running && (is_retry_due || !Arc::ptr_eq(&last.list, &list))) {
+            attempts.insert(target.name.clone(), Attempt { list: list.clone(), failed, is_running: true });
+            let (service, target) = (self.clone(), target.clone());
+            tokio::task::spawn_blocking(move || service.store_list(&target, list, &CancellationToken::new()));
+        }
+    }
+
+    /// Checks the target's list as part of a backup, and replaces it if it is old or damaged.
+    pub(super) fn store_list_now(&self, target: &BackupTarget, cancel: &CancellationToken) {
+        if let Some(list) = self.refresh_list().ok().and_then(|_| self.0.lists.current.lock().clone()) {
+            self.store_list(target, list, cancel);
+        }
+    }
+
+    fn store_list(&self, target: &BackupTarget, list: Arc<RetentionList>, cancel: &CancellationToken) {
+        let store = || -> Result<(), Box<dyn std::error::Error>> {
+            let settings = self.settings()?;
+            let recipients: Vec<Recipient> = settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
+            if settings.encrypted && recipients.is_empty() {
+                return Err("the settings have no public key".into());
+            }
+            let signer = Signer::from_pkcs8(&settings.signing_key.unwrap_or_default().bytes)?;
+            mounted::check(target, &self.scratch(&target.name))?;
+            Ok(list.store(&look::open(target, &self.0.options.data, cancel)?, &signer, &recipients)?)
+        };
+        let stored = store().inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
+        let attempt = Attempt { list, failed: stored.is_err().then(Instant::now), is_running: false };
+        self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
+    }
+
+    /// Whether the last attempt of this node to store the list on a target failed.
+    #[must_use]
+    pub fn is_list_failing(&self, target: &str) -> bool {
+        self.0.lists.attempts.lock().get(target).is_some_and(|attempt| attempt.failed.is_some())
+    }
+}

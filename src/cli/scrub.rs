@@ -1,0 +1,68 @@
+//! `holdfast retention scrub`: erases removed text from the disks, and shows the date for each place.
+
+use clap::Args;
+use hyper::Method;
+use serde_json::Value;
+
+use super::admin_client::AdminClient;
+use super::jobs::when;
+use super::{CliError, Global, Output, output};
+
+/// `holdfast retention scrub`
+#[derive(Clone, Debug, Args)]
+#[command(after_help = "\
+The scrub runs in the background on every node of this site.
+
+Examples:
+  holdfast retention scrub
+  holdfast retention scrub --status")]
+pub struct ScrubArgs {
+    /// Start nothing; show the date for each node, site and backup target
+    #[arg(long)]
+    status: bool,
+}
+
+pub(super) fn run(global: &Global, args: &ScrubArgs, output: &Output) -> Result<(), CliError> {
+    let method = if args.status { Method::GET } else { Method::POST };
+    let status = AdminClient::new(&global.data).request_blocking(method, "/api/v1/admin/scrub", None)?;
+    output.show(&status, &text(&status))
+}
+
+fn time(value: &Value) -> String {
+    value.as_u64().map_or_else(|| "-".to_owned(), when)
+}
+
+fn text(status: &Value) -> String {
+    let mut lines = vec![format!("Last scrub: {}", time(&status["started_ms"])), format!("Next scrub: {}", time(&status["next_ms"]))];
+    if let Some(days @ 1..) = status["feed_keep_days"].as_u64() {
+        lines.push(format!("The change feed keeps removed text for {}.", output::counted(days, "day")));
+    }
+    let mut rows = vec![["PLACE", "STATE", "CLEAN BEFORE", "DUE", "REASON"].map(str::to_owned).to_vec()];
+    for kind in ["node", "site", "target"] {
+        rows.extend(status[format!("{kind}s")].as_array().into_iter().flatten().map(|place| row(kind, place)));
+    }
+    if rows.len() > 1 {
+        lines.push(format!("Covers what was removed before {}.\n\n{}", time(&status["covers_ms"]), output::table(&rows)));
+    }
+    lines.join("\n")
+}
+
+fn row(kind: &str, place: &Value) -> Vec<String> {
+    let field = |name: &str| place[name].as_str().unwrap_or_default();
+    let reason = match field("reason") {
+        "absent" => "has not reported",
+        "no_room" => "not enough disk space",
+        "unmerged" => "open conflicts or unmerged records",
+        "peer" => "waits for another node",
+        "backup" => "waits for a backup of the log",
+        "leftovers" => "review and delete these folders",
+        "unreported" => "has not reported a newer scrub",
+        "retention" => "older backups have not expired",
+        "append_only" => "append-only: delete older backups there",
+        "kept" => "nothing removes the older backups",
+        code => code,
+    };
+    let details = place["details"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let reason = Vec::from_iter([reason].into_iter().chain(details)).join("; ");
+    vec![format!("{kind} {}", field("name")), field("state").replace('_', " "), time(&place["clean_before_ms"]), time(&place["due_ms"]), reason]
+}
