@@ -69,7 +69,8 @@ impl Sealed {
             read => read?,
         };
         let sealed = Self::decode(&bytes[..]).map_err(|error| unusable(path, &error))?;
-        let is_signed = check_signature(&sealed.signer, &sealed.signed_bytes(path), &sealed.signature).is_ok_and(|found| found == fingerprint);
+        let is_signed = check_signature(&sealed.signer, &sealed.signed_bytes(path), &sealed.signature)
+            .is_ok_and(|found| found == fingerprint);
         if is_signed { Ok(sealed) } else { Err(unusable(path, &"it is not signed by the key of the backups")) }
     }
 }
@@ -77,7 +78,8 @@ impl Sealed {
 /// The numbers and paths of the lists in a repository, the oldest first. A path is `retention/<number>-<digest>`.
 pub(crate) fn stored(place: &dyn Place) -> Result<Vec<(u32, String)>, TargetError> {
     let number = |path: &str| path.strip_prefix("retention/")?.split_once('-')?.0.parse().ok();
-    let mut found = Vec::from_iter(place.list("retention")?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
+    let mut found =
+        Vec::from_iter(place.list("retention")?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
     found.sort();
     Ok(found)
 }
@@ -95,11 +97,17 @@ impl RetentionList {
 
     pub(crate) fn read_local(data: &Path) -> io::Result<Self> {
         let bytes = std::fs::read(local_path(data))?;
-        let intact = bytes.split_last_chunk::<{ blake3::OUT_LEN }>().filter(|(body, hash)| blake3::hash(body) == **hash);
+        let intact =
+            bytes.split_last_chunk::<{ blake3::OUT_LEN }>().filter(|(body, hash)| blake3::hash(body) == **hash);
         intact.and_then(|(body, _)| Self::decode(body).ok()).ok_or_else(|| io::Error::other("it is damaged"))
     }
 
-    pub(crate) fn fetch(place: &dyn Place, path: &str, fingerprint: &str, keys: &[Identity]) -> Result<Self, BackupError> {
+    pub(crate) fn fetch(
+        place: &dyn Place,
+        path: &str,
+        fingerprint: &str,
+        keys: &[Identity],
+    ) -> Result<Self, BackupError> {
         let Sealed { origin, mut content, is_encrypted, .. } = Sealed::fetch(place, path, fingerprint)?;
         if is_encrypted {
             let encrypted = std::mem::take(&mut content);
@@ -109,7 +117,12 @@ impl RetentionList {
     }
 
     /// Stores it, unless the repository's newest list is intact and the same or later.
-    pub(crate) fn store(&self, repository: &Repository, signer: &Signer, recipients: &[Recipient]) -> Result<(), BackupError> {
+    pub(crate) fn store(
+        &self,
+        repository: &Repository,
+        signer: &Signer,
+        recipients: &[Recipient],
+    ) -> Result<(), BackupError> {
         let (place, mut content) = (repository.place(), self.manifest.encode_to_vec());
         let keys: String = recipients.iter().map(ToString::to_string).collect();
         // With the secret key in it, the name does not confirm a guess at who is on hold.
@@ -123,13 +136,23 @@ impl RetentionList {
         if is_current {
             return Ok(());
         }
-        let number = older.last().map_or(Ok(1), |(last, path)| last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high")))?;
+        let number = older.last().map_or(Ok(1), |(last, path)| {
+            last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high"))
+        })?;
         let (path, is_encrypted) = (format!("retention/{number:010}-{digest}"), !recipients.is_empty());
         if is_encrypted {
             let plain = std::mem::take(&mut content);
-            Encrypting::new(&plain[..], recipients)?.read_to_end(&mut content).map_err(|error| unusable(&path, &error))?;
+            Encrypting::new(&plain[..], recipients)?
+                .read_to_end(&mut content)
+                .map_err(|error| unusable(&path, &error))?;
         }
-        let mut sealed = Sealed { origin: self.origin.clone(), content, is_encrypted, signer: signer.public_key(), signature: String::new() };
+        let mut sealed = Sealed {
+            origin: self.origin.clone(),
+            content,
+            is_encrypted,
+            signer: signer.public_key(),
+            signature: String::new(),
+        };
         sealed.signature = signer.sign(&sealed.signed_bytes(&path));
         place.put(&path, &mut &sealed.encode_to_vec()[..])?;
         place.settle()?;

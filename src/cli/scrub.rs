@@ -5,7 +5,7 @@ use hyper::Method;
 use serde_json::Value;
 
 use super::admin_client::AdminClient;
-use super::jobs::when;
+use super::retention::{date, items};
 use super::{CliError, Global, Output, output};
 
 /// `holdfast retention scrub`
@@ -16,7 +16,7 @@ The scrub runs in the background on every node of this site.
 Examples:
   holdfast retention scrub
   holdfast retention scrub --status")]
-pub struct ScrubArgs {
+pub(super) struct ScrubArgs {
     /// Start nothing; show the date for each node, site and backup target
     #[arg(long)]
     status: bool,
@@ -28,21 +28,24 @@ pub(super) fn run(global: &Global, args: &ScrubArgs, output: &Output) -> Result<
     output.show(&status, &text(&status))
 }
 
-fn time(value: &Value) -> String {
-    value.as_u64().map_or_else(|| "-".to_owned(), when)
-}
-
 fn text(status: &Value) -> String {
-    let mut lines = vec![format!("Last scrub: {}", time(&status["started_ms"])), format!("Next scrub: {}", time(&status["next_ms"]))];
+    let mut lines = vec![
+        format!("Last scrub: {}", date(&status["started_ms"])),
+        format!("Next scrub: {}", date(&status["next_ms"])),
+    ];
     if let Some(days @ 1..) = status["feed_keep_days"].as_u64() {
         lines.push(format!("The change feed keeps removed text for {}.", output::counted(days, "day")));
     }
     let mut rows = vec![["PLACE", "STATE", "CLEAN BEFORE", "DUE", "REASON"].map(str::to_owned).to_vec()];
     for kind in ["node", "site", "target"] {
-        rows.extend(status[format!("{kind}s")].as_array().into_iter().flatten().map(|place| row(kind, place)));
+        rows.extend(items(&status[format!("{kind}s")]).iter().map(|place| row(kind, place)));
     }
     if rows.len() > 1 {
-        lines.push(format!("Covers what was removed before {}.\n\n{}", time(&status["covers_ms"]), output::table(&rows)));
+        lines.push(format!(
+            "Covers what was removed before {}.\n\n{}",
+            date(&status["covers_ms"]),
+            output::table(&rows)
+        ));
     }
     lines.join("\n")
 }
@@ -62,7 +65,13 @@ fn row(kind: &str, place: &Value) -> Vec<String> {
         "kept" => "nothing removes the older backups",
         code => code,
     };
-    let details = place["details"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let details = items(&place["details"]).iter().filter_map(Value::as_str);
     let reason = Vec::from_iter([reason].into_iter().chain(details)).join("; ");
-    vec![format!("{kind} {}", field("name")), field("state").replace('_', " "), time(&place["clean_before_ms"]), time(&place["due_ms"]), reason]
+    vec![
+        format!("{kind} {}", field("name")),
+        field("state").replace('_', " "),
+        date(&place["clean_before_ms"]),
+        date(&place["due_ms"]),
+        reason,
+    ]
 }

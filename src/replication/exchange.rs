@@ -103,7 +103,15 @@ impl Group {
                 let unmerged = self.context.keepers.report(self.member(), !self.unmerged().is_empty());
                 let ca_pem = exchange.tls.get().map(ServerTls::ca_pem).unwrap_or_default();
                 let scrub = exchange.scrub.lock().clone();
-                serde_json::to_vec(&NodeReport { policies, targets, rivals: exchange.rivals(), unmerged, ca_pem, scrub }).ok()
+                serde_json::to_vec(&NodeReport {
+                    policies,
+                    targets,
+                    rivals: exchange.rivals(),
+                    unmerged,
+                    ca_pem,
+                    scrub,
+                })
+                .ok()
             }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);

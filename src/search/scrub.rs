@@ -1,6 +1,5 @@
 //! Erases the words of removed texts from the index on request.
 
-
 use crate::{SearchError, SearchIndex};
 
 impl SearchIndex {

@@ -147,7 +147,12 @@ fn keep_search(app: &App) -> impl Future<Output = ()> + use<> {
 
 /// Runs maintenance and scrubs until the server stops.
 async fn maintain(app: AdminState, upkeep: Upkeep) {
-    let scrubber = Scrubber { app: app.app.clone(), backups: app.backups.clone(), disk: app.disk.clone(), log: Arc::new(upkeep.clone()) };
+    let scrubber = Scrubber {
+        app: app.app.clone(),
+        backups: app.backups.clone(),
+        disk: app.disk.clone(),
+        log: Arc::new(upkeep.clone()),
+    };
     tokio::join!(upkeep.run(app.stopping.clone()), Box::pin(scrubber.run()));
 }
 

@@ -36,7 +36,8 @@ impl Secret {
 
     async fn until_in(&self, data: &Path, folders: &[&str]) {
         for folder in folders {
-            until(&format!("the word is in {folder}"), async || residue::find(&data.join(folder), &self.word).pop()).await;
+            until(&format!("the word is in {folder}"), async || residue::find(&data.join(folder), &self.word).pop())
+                .await;
         }
     }
 

@@ -1,1 +1,82 @@
-//! Restores.
+//! Retention with the weekly scrub, and restores from before it.
+
+use std::path::Path;
+
+use serde_json::{Value, json};
+
+use super::{Secret, until_reasons};
+use crate::support::people::log_in;
+use crate::support::retention::{self, Clock};
+use crate::support::{Command, Options, PASSWORD, Person, Server, residue, until};
+
+async fn restore(from: &Path, data: &Path, more: &[&str]) -> String {
+    let arguments =
+        ["restore", "--json", "--force", "--from", from.to_str().unwrap(), "--data", data.to_str().unwrap()];
+    Command::new(&[&arguments, more].concat()).run().await.expect(0).json()["notes"].to_string()
+}
+
+/// The restored server lacks the expired text, has the hold, and waits for an admin.
+async fn assert_reinstated(data: &Path, owner: &Person, secret: &Secret) {
+    let server = Server::start(Options::plain().data(data)).await;
+    let owner = Person::from_answer(&server.api(), &log_in(&server.api(), &owner.username, PASSWORD).await.json());
+    let page = owner.api.get(&format!("/channels/{}/messages", secret.file["channel_id"].as_str().unwrap())).await;
+    assert_eq!(page.expect(200)["items"], json!([]));
+    assert_eq!(owner.api.get("/admin/holds").await.expect(200)["items"][0]["name"], "lawsuitname");
+    assert_eq!(owner.api.get("/admin/retention").await.expect(200)["paused"], "restore");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_back() {
+    let (clock, backups, scratch) = (Clock::new(), tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
+    let (secret, held) = (Secret::send(&owner).await, owner.channel("public", &[]).await);
+    let (key, key_file) = (holdfast_backup::crypt::Identity::generate(), scratch.path().join("key"));
+    key.write_new(&key_file, "2027-01-01T00:00:00Z").unwrap();
+    let version = owner.api.get("/admin/backups/settings").await.expect(200)["version"].clone();
+    owner
+        .api
+        .patch(
+            "/admin/backups/settings",
+            version,
+            json!({"encrypted": true, "recipients": [key.recipient().to_string()]}),
+        )
+        .await
+        .expect(200);
+    owner.add_backup_target(backups.path()).await;
+    let old = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200)["backups"][0]["name"].clone();
+    let (lists, key_file) = (backups.path().join("retention"), key_file.to_str().unwrap());
+    assert!(!lists.exists(), "nothing is stored while the feature is unused");
+    assert_eq!(owner.api.get("/admin/scrub").await.expect(200)["next_ms"], Value::Null);
+
+    owner.api.post("/admin/holds", json!({"name": "lawsuitname", "channel_ids": [held]})).await.expect(201);
+    until("the hold reaches the target", async || lists.read_dir().ok()?.next()?.ok()).await;
+    residue::assert_erased(&lists, "lawsuitname");
+    retention::shorten(&server, "channels", 1).await;
+    clock.set(8);
+    retention::expire(&server).await;
+    let next_ms = until("a scrub is scheduled", async || {
+        let next_ms = owner.api.get("/admin/scrub").await.json()["next_ms"].as_u64();
+        next_ms.filter(|at| *at > holdfast_base::clock::now_ms() + 8 * 86_400_000)
+    })
+    .await;
+    clock.set(16);
+    until("it starts", async || {
+        owner.api.get("/admin/scrub").await.json()["started_ms"].as_u64().filter(|at| *at >= next_ms)
+    })
+    .await;
+    until_reasons(&owner, "nodes", &["clean"]).await;
+    residue::assert_erased(server.data(), &secret.word);
+    server.command(&["backup", "drill", "disk", "--key", key_file]).run().await.expect(0);
+    server.kill9();
+
+    let (elsewhere, flags) = (scratch.path().join("data"), ["--key", key_file, "--backup", old.as_str().unwrap()]);
+    assert!(restore(backups.path(), &elsewhere, &flags).await.contains("A legal hold exists"));
+    assert_reinstated(&elsewhere, &owner, &secret).await;
+
+    // With only forged lists on the target, that of the replaced directory still counts.
+    for (number, list) in Vec::from_iter(lists.read_dir().unwrap()).into_iter().enumerate() {
+        std::fs::rename(list.unwrap().path(), lists.join(format!("9{number}-renamed"))).unwrap();
+    }
+    assert!(restore(backups.path(), server.data(), &flags).await.contains("is not signed"));
+    assert_reinstated(server.data(), &owner, &secret).await;
+}

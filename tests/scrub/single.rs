@@ -40,10 +40,15 @@ async fn deleted_text_leaves_the_disk_and_then_the_backups() {
     assert_eq!(until_reasons(&owner, "targets", &["pinned"]).await["targets"][0]["details"], json!([first]));
     assert!(owner.api.delete(&pin).await.status < 300);
     let settings = owner.api.get("/admin/backups/settings").await.expect(200);
-    let change = json!({"continuous": true, "retention": {"last": 1, "hourly": 0, "daily": 0, "weekly": 0, "monthly": 0}});
+    let change =
+        json!({"continuous": true, "retention": {"last": 1, "hourly": 0, "daily": 0, "weekly": 0, "monthly": 0}});
     owner.api.patch("/admin/backups/settings", &settings["version"], change).await.expect(200);
     assert_eq!(until_reasons(&owner, "targets", &["retention"]).await["targets"][0]["state"], "pending");
-    owner.api.post("/admin/backups/jobs", json!({"work": {"kind": "prune", "dry_run": false}, "target": "disk"})).await.expect(201);
+    owner
+        .api
+        .post("/admin/backups/jobs", json!({"work": {"kind": "prune", "dry_run": false}, "target": "disk"}))
+        .await
+        .expect(201);
     until_reasons(&owner, "targets", &["clean"]).await;
     for word in [&secret.word, &unsaved.word] {
         residue::assert_erased(server.data(), word);

@@ -22,7 +22,11 @@ pub(crate) fn find(dir: &Path, word: &str) -> Vec<PathBuf> {
         let (path, name) = (entry.path(), PathBuf::from(entry.file_name()));
         if path.is_dir() {
             found.extend(find(&path, word).into_iter().map(|inner| name.join(inner)));
-        } else if path.is_file() && !is_program(&path) && (has_term(dir, &name, word) == Some(true) || std::fs::read(&path).is_ok_and(|bytes| contains(&bytes, word))) {
+        } else if path.is_file()
+            && !is_program(&path)
+            && (has_term(dir, &name, word) == Some(true)
+                || std::fs::read(&path).is_ok_and(|bytes| contains(&bytes, word)))
+        {
             found.push(name);
         }
     }

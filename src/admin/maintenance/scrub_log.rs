@@ -22,11 +22,14 @@ impl LogTrimmer for Upkeep {
         }
         let standing = Handle::current().block_on(self.standing()).ok_or(ScrubReason::Peer)?;
         require_copy(standing.standby, last, ScrubReason::Peer)?;
-        snapshot::keep_base(&self.snapshots, standing.settled, self.node.log().first_index()).map_err(Blocked::failed)?;
+        snapshot::keep_base(&self.snapshots, standing.settled, self.node.log().first_index())
+            .map_err(Blocked::failed)?;
         require_copy(Some(standing.settled), self.second_snapshot_from(last)?, ScrubReason::Peer)?;
         require_copy(self.backups.shipped_index().map(|seen| seen.max(backed_up)), last, ScrubReason::Backup)?;
         match self.group.cluster() {
-            Some(cluster) if !Handle::current().block_on(cluster.trim_log(last + 1)) => return Err(ScrubReason::Peer.into()),
+            Some(cluster) if !Handle::current().block_on(cluster.trim_log(last + 1)) => {
+                return Err(ScrubReason::Peer.into());
+            }
             Some(_) => {}
             None => self.node.trim_log(last + 1),
         }

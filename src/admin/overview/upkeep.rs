@@ -21,8 +21,16 @@ pub(super) fn findings(app: &AdminState, now_ms: u64) -> Result<Vec<Finding>, Ap
     });
     let targets = app.backups.settings()?.targets.into_iter().filter(|target| target.enabled).map(|target| target.name);
     let lists = [
-        (Code::ScrubLate, "Removed text may still be stored here (see `holdfast retention scrub --status`)", ScrubStatus::read(&app.app, &app.backups, now_ms)?.late()),
-        (Code::RetentionListFailing, "The list of legal holds and expired messages cannot be stored on these backup targets", targets.filter(|name| app.backups.is_list_failing(name)).collect()),
+        (
+            Code::ScrubLate,
+            "Removed text may still be stored here (see `holdfast retention scrub --status`)",
+            ScrubStatus::read(&app.app, &app.backups, now_ms)?.late(),
+        ),
+        (
+            Code::RetentionListFailing,
+            "The list of legal holds and expired messages cannot be stored on these backup targets",
+            targets.filter(|name| app.backups.is_list_failing(name)).collect(),
+        ),
         (Code::OtherCertificateEnds, "Replace these certificates, which expire soon or have expired", ending.collect()),
         (Code::ConfigWarnings, "Correct these settings and restart the server", app.insight.loaded.warnings.clone()),
         (

@@ -272,7 +272,8 @@ pub fn restore(
     let mut staging = Staging::resume(&options.destination)?;
     build::remove_unwanted(&checked.plan, &checked.blobs, staging.dir())?;
     // The lists are read last, because a server in use may place a hold meanwhile.
-    let opened = build_and_open(&source, &checked, staging.dir()).and_then(|opened| Ok((opened, retention::Lists::find(options, &checked.plan)?)));
+    let opened = build_and_open(&source, &checked, staging.dir())
+        .and_then(|opened| Ok((opened, retention::Lists::find(options, &checked.plan)?)));
     if matches!(opened, Err(RestoreError::Target(_))) {
         staging.keep();
     }
@@ -292,7 +293,9 @@ pub fn restore(
     report.notes.clone_from(&lists.warnings);
     let commands = lists.into_commands(opened.node.projection()).map_err(RestoreError::state)?;
     if !commands.is_empty() {
-        report.notes.push("Expiry is paused until an admin confirms the retention policies and legal holds.".to_owned());
+        report
+            .notes
+            .push("Expiry is paused until an admin confirms the retention policies and legal holds.".to_owned());
     }
     let (node, epoch, remaining) = open::begin_again(opened, (plan, by, new_ca), commands, staging.dir())?;
     (report.checklist, report.site_paused) = (remaining.checklist, remaining.site_paused);

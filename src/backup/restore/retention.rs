@@ -4,7 +4,8 @@
 use std::io::ErrorKind;
 
 use holdfast_core::command::Command;
-use holdfast_core::retention::manifest;
+use holdfast_core::refusal::{RefusalCode, RuleError};
+use holdfast_core::retention::{jobs, manifest};
 use holdfast_core::view::{View, ViewError};
 
 use super::first_run::FirstRun;
@@ -23,7 +24,12 @@ pub(super) struct Lists {
 impl Lists {
     pub(super) fn find(options: &RestoreOptions, plan: &Plan) -> Result<Self, RestoreError> {
         let (place, mut found, mut unusable) = (options.repository.place(), Self::default(), None);
-        for (_, path) in retention_list::stored(place).map_err(RestoreError::Target)?.iter().rev().take(crate::limits::RETENTION_LISTS_KEPT) {
+        for (_, path) in retention_list::stored(place)
+            .map_err(RestoreError::Target)?
+            .iter()
+            .rev()
+            .take(crate::limits::RETENTION_LISTS_KEPT)
+        {
             match RetentionList::fetch(place, path, &plan.signer, &options.keys) {
                 Ok(list) => {
                     found.lists.push(list);
@@ -40,7 +46,9 @@ impl Lists {
             match RetentionList::read_local(dir) {
                 Ok(list) => found.lists.push(list),
                 Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
-                Err(error) => unusable = unusable.or(Some(format!("{}: {error}", retention_list::local_path(dir).display()))),
+                Err(error) => {
+                    unusable = unusable.or(Some(format!("{}: {error}", retention_list::local_path(dir).display())))
+                }
             }
         }
         found.lists.retain(|list| data_encoding::HEXLOWER.encode(&list.origin.cluster) == plan.base().cluster);
@@ -48,8 +56,8 @@ impl Lists {
         found.warnings.extend(unusable.map(|why| {
             format!("The newest retention list cannot be read ({why}). Expired messages and erased people may return, and legal holds may be missing: check them before users sign in.")
         }));
-        if found.lists.iter().any(|list| !list.manifest.holds.is_empty()) {
-            let text = "A legal hold exists. It stays in force, but evidence from after the restored moment is not in the restored data: keep the replaced data and the newer backups.";
+        if found.lists.iter().any(|list| list.manifest.active_holds() > 0) {
+            let text = "A legal hold exists. It stays in force, but messages and preserved versions from after the restored moment are not in the restored data: keep the replaced data and the newer backups.";
             found.warnings.push(text.to_owned());
         }
         Ok(found)
@@ -57,11 +65,25 @@ impl Lists {
 
     /// The commands that merge the lists into a restored state. Without a list, the state's own pauses expiry.
     pub(super) fn into_commands(self, restored: &dyn View) -> Result<Vec<Command>, ViewError> {
-        let mut manifests = Vec::from_iter(self.lists.into_iter().map(|list| list.manifest).filter(|one| !one.is_empty()));
+        let mut manifests =
+            Vec::from_iter(self.lists.into_iter().map(|list| list.manifest).filter(|one| !one.is_empty()));
         manifests.dedup();
         if manifests.is_empty() {
             manifests.extend(Some(manifest::read(restored)?).filter(|own| !own.is_empty()));
         }
         Ok(manifests.into_iter().flat_map(manifest::Manifest::into_commands).collect())
+    }
+}
+
+/// Logs and applies one command of the system.
+pub(super) type Submit<'a> = &'a dyn Fn(Command) -> Result<(), RuleError>;
+
+/// Merges the lists, and removes again what they say was removed.
+pub(super) fn reinstate(view: &dyn View, commands: Vec<Command>, submit: Submit<'_>) -> Result<(), RuleError> {
+    commands.into_iter().try_for_each(submit)?;
+    match jobs::purge(view, &mut |action| submit(action.into())) {
+        // A restored site purges once it has caught up.
+        Err(RuleError::Refused(refusal)) if refusal.code == RefusalCode::ExpiryPaused => Ok(()),
+        purged => purged,
     }
 }

@@ -133,7 +133,9 @@ impl Plan {
             let runs = schedule.upcoming(now_ms, SCHEDULE_GAP_RUNS);
             runs.iter().zip(runs.iter().skip(1)).map(|(run, next)| next.saturating_sub(*run)).max()
         });
-        gaps.chain(self.continuous.then_some(BACKUP_CONTINUOUS_SECONDS * 1_000)).min().filter(|_| !self.is_paused(now_ms))
+        gaps.chain(self.continuous.then_some(BACKUP_CONTINUOUS_SECONDS * 1_000))
+            .min()
+            .filter(|_| !self.is_paused(now_ms))
     }
 
     /// Whether a drill is due at a target that has backups.

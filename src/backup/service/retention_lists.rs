@@ -38,7 +38,9 @@ impl BackupService {
         let mut read_at = 0;
         loop {
             let (begun, applied, service) = (Instant::now(), self.0.options.node.applied_index(), self.clone());
-            if applied != read_at && matches!(tokio::task::spawn_blocking(move || service.refresh_list()).await, Ok(Ok(true))) {
+            if applied != read_at
+                && matches!(tokio::task::spawn_blocking(move || service.refresh_list()).await, Ok(Ok(true)))
+            {
                 read_at = applied;
             }
             let rest = (begun.elapsed() * RETENTION_LIST_REST_FACTOR).min(Duration::from_secs(BACKUP_RETRY_SECONDS));
@@ -58,7 +60,8 @@ impl BackupService {
         let origin = Origin { cluster: options.cluster.to_vec(), restore, epoch: applied.epoch, index: applied.index };
         current.take_if(|list| list.manifest != manifest);
         let list = current.get_or_insert_with(|| Arc::new(RetentionList { origin, manifest }));
-        Ok(RetentionList::read_local(&options.data).is_ok_and(|local| local == **list) || list.write_local(&options.data).is_ok())
+        Ok(RetentionList::read_local(&options.data).is_ok_and(|local| local == **list)
+            || list.write_local(&options.data).is_ok())
     }
 
     /// Stores a changed list in the background, also while a long job runs on the target.
@@ -90,7 +93,8 @@ impl BackupService {
     fn store_list(&self, target: &BackupTarget, list: Arc<RetentionList>, cancel: &CancellationToken) {
         let store = || -> Result<(), Box<dyn std::error::Error>> {
             let settings = self.settings()?;
-            let recipients: Vec<Recipient> = settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
+            let recipients: Vec<Recipient> =
+                settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
             if settings.encrypted && recipients.is_empty() {
                 return Err("the settings have no public key".into());
             }
@@ -98,7 +102,8 @@ impl BackupService {
             mounted::check(target, &self.scratch(&target.name))?;
             Ok(list.store(&look::open(target, &self.0.options.data, cancel)?, &signer, &recipients)?)
         };
-        let stored = store().inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
+        let stored = store()
+            .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
         let attempt = Attempt { list, failed: stored.is_err().then(Instant::now), is_running: false };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
     }

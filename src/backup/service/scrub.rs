@@ -43,7 +43,9 @@ impl Scrubbed {
     fn older<'a>(&self, look: &'a Look) -> Vec<&'a Seen> {
         let (mut is_clean, mut found) = (false, Vec::new());
         for (seen, log_first) in look.backups.iter().zip(&look.log_firsts) {
-            is_clean = (seen.full || is_clean) && *log_first > self.scrub.index && self.had_erased_files(seen.node, seen.started_ms);
+            is_clean = (seen.full || is_clean)
+                && *log_first > self.scrub.index
+                && self.had_erased_files(seen.node, seen.started_ms);
             found.extend((!is_clean).then_some(seen));
         }
         found
@@ -65,8 +67,11 @@ impl BackupService {
         }
         let Some(held) = self.0.held.lock().get(&target.name).cloned() else { return Ok(()) };
         let (Some(look), done) = (&held.look, held.done(now)) else { return Ok(()) };
-        let Some(log_end) = scrubbed.reports.iter().map(|report| report.log_end).max().filter(|end| *end > 0) else { return Ok(()) };
-        let was_idle = done.looked_ms > scrubbed.scrub.started_ms && now < done.looked_ms + BACKUP_CONTINUOUS_SECONDS * 1_000;
+        let Some(log_end) = scrubbed.reports.iter().map(|report| report.log_end).max().filter(|end| *end > 0) else {
+            return Ok(());
+        };
+        let was_idle =
+            done.looked_ms > scrubbed.scrub.started_ms && now < done.looked_ms + BACKUP_CONTINUOUS_SECONDS * 1_000;
         if look.error.is_some() || now < done.rests_until_ms() || was_idle {
             return Ok(());
         }
@@ -96,9 +101,13 @@ impl BackupService {
             match look {
                 _ if !target.enabled => waiting(ScrubReason::Unreachable, None),
                 None => waiting(ScrubReason::Working, Some(self.0.started_ms)),
-                Some(look) if look.error.is_some() || look.derived_from.is_none() => waiting(ScrubReason::Unreachable, look.failing_since_ms),
+                Some(look) if look.error.is_some() || look.derived_from.is_none() => {
+                    waiting(ScrubReason::Unreachable, look.failing_since_ms)
+                }
                 // A first backup may be on its way with older data.
-                Some(look) if look.backups.is_empty() && (is_busy || look.at_ms < scrubbed.scrub.started_ms) => waiting(ScrubReason::Working, Some(now)),
+                Some(look) if look.backups.is_empty() && (is_busy || look.at_ms < scrubbed.scrub.started_ms) => {
+                    waiting(ScrubReason::Working, Some(now))
+                }
                 Some(look) => forecast(&scrubbed, &look, (&settings, &plan, target), now),
             }
         };
@@ -106,7 +115,12 @@ impl BackupService {
     }
 }
 
-fn forecast(scrubbed: &Scrubbed, look: &Look, (settings, plan, target): (&Backups, &Plan, &BackupTarget), now: u64) -> Option<OlderBackups> {
+fn forecast(
+    scrubbed: &Scrubbed,
+    look: &Look,
+    (settings, plan, target): (&Backups, &Plan, &BackupTarget),
+    now: u64,
+) -> Option<OlderBackups> {
     let older = scrubbed.older(look);
     let newest = *older.last()?;
     let mut names = Vec::from_iter(older.iter().filter(|seen| seen.pinned).map(|seen| seen.name.clone()));
@@ -118,13 +132,16 @@ fn forecast(scrubbed: &Scrubbed, look: &Look, (settings, plan, target): (&Backup
     let is_stuck = look.backups.last() == Some(newest) && now > scrubbed.scrub.started_ms + DAY_MS;
     let kept_ms = match work::what_stays(target, settings.retention.unwrap_or_default()).filter(|_| !is_stuck) {
         Some(Keep::Days(days)) => Some(u64::from(days) * DAY_MS),
-        Some(Keep::Counts(policy)) if !target.append_only => plan.longest_gap_ms(&target.name, now).map(|gap_ms| kept_ms_max(&policy, gap_ms)),
+        Some(Keep::Counts(policy)) if !target.append_only => {
+            plan.longest_gap_ms(&target.name, now).map(|gap_ms| kept_ms_max(&policy, gap_ms))
+        }
         _ => None,
     };
     let mut until_ms = kept_ms.map(|kept_ms| from_ms.saturating_add(kept_ms));
     // The newest drilled backup stays until a newer one is drilled.
     if let Some(drilled) = look.backups.iter().rfind(|seen| seen.drilled).filter(|seen| older.contains(seen)) {
-        let pruned_ms = plan.next_drill(from_ms + DAY_MS).map(|at| at + plan.longest_gap_ms(&target.name, now).unwrap_or(0));
+        let pruned_ms =
+            plan.next_drill(from_ms + DAY_MS).map(|at| at + plan.longest_gap_ms(&target.name, now).unwrap_or(0));
         until_ms = until_ms.zip(pruned_ms).map(|(kept, pruned)| kept.max(pruned));
         names.extend(pruned_ms.is_none().then(|| drilled.name.clone()));
     }
@@ -138,7 +155,13 @@ fn forecast(scrubbed: &Scrubbed, look: &Look, (settings, plan, target): (&Backup
 
 /// The longest time for which a policy keeps a backup, if the following ones are at most `gap_ms` apart.
 fn kept_ms_max(policy: &Policy, gap_ms: u64) -> u64 {
-    let periods = [(policy.last, 0), (policy.hourly, HOUR_MS), (policy.daily, DAY_MS), (policy.weekly, 7 * DAY_MS), (policy.monthly, 31 * DAY_MS)];
+    let periods = [
+        (policy.last, 0),
+        (policy.hourly, HOUR_MS),
+        (policy.daily, DAY_MS),
+        (policy.weekly, 7 * DAY_MS),
+        (policy.monthly, 31 * DAY_MS),
+    ];
     let kept = periods.map(|(count, period_ms)| u64::from(count).saturating_mul(period_ms.max(gap_ms)));
     kept.into_iter().max().unwrap_or(0).saturating_add(gap_ms)
 }
@@ -150,11 +173,21 @@ mod tests {
 
     #[test]
     fn retention_has_removed_a_backup_by_the_computed_day() {
-        let policies = [Policy { last: 3, daily: 7, ..Policy::default() }, Policy { hourly: 24, weekly: 4, monthly: 3, ..Policy::default() }];
-        for (policy, gap_ms) in policies.iter().flat_map(|policy| [7 * HOUR_MS, DAY_MS, 9 * DAY_MS].map(|gap| (policy, gap))) {
+        let policies = [
+            Policy { last: 3, daily: 7, ..Policy::default() },
+            Policy { hourly: 24, weekly: 4, monthly: 3, ..Policy::default() },
+        ];
+        for (policy, gap_ms) in
+            policies.iter().flat_map(|policy| [7 * HOUR_MS, DAY_MS, 9 * DAY_MS].map(|gap| (policy, gap)))
+        {
             for day in 0..40 {
                 let candidates = Vec::from_iter((0..=kept_ms_max(policy, gap_ms) / gap_ms).map(|number| Candidate {
-                    name: format!("{number:05}"), at_ms: day * DAY_MS + number * gap_ms, pinned: false, drilled: false, rests_on: None, unreadable: false,
+                    name: format!("{number:05}"),
+                    at_ms: day * DAY_MS + number * gap_ms,
+                    pinned: false,
+                    drilled: false,
+                    rests_on: None,
+                    unreadable: false,
                 }));
                 assert!(!retention(&candidates, policy, &jiff::tz::TimeZone::UTC)[0].keep, "{policy:?} {gap_ms} {day}");
             }

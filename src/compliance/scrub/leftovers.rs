@@ -7,7 +7,8 @@ use std::time::{Duration, SystemTime};
 const SET_ASIDE: [&str; 6] =
     ["before-restore-", "before-upgrade", "failed-upgrade", "unused-", "state.damaged-", "quarantine"];
 /// What other jobs keep in the data directory until they end.
-const IN_USE: [&str; 7] = ["blobs/repeats", "import/archive", "import/scratch", "bootstrap", "scratch", "restored", "restored.restoring"];
+const IN_USE: [&str; 7] =
+    ["blobs/repeats", "import/archive", "import/scratch", "bootstrap", "scratch", "restored", "restored.restoring"];
 
 /// The paths of the folders that were set aside in or next to a data directory.
 #[must_use]

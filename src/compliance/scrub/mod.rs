@@ -57,6 +57,10 @@ pub fn require_room(node: &Node, disk: &DiskWatch, copies: u64) -> Result<(), Bl
     if disk.free_bytes.saturating_sub(disk.reserve_bytes) >= needed {
         return Ok(());
     }
-    let text = format!("a scrub needs {} of free space above the reserve of {}", size_text(needed), size_text(disk.reserve_bytes));
+    let text = format!(
+        "a scrub needs {} of free space above the reserve of {}",
+        size_text(needed),
+        size_text(disk.reserve_bytes)
+    );
     Err(Blocked { reason: ScrubReason::NoRoom, details: vec![text] })
 }

@@ -88,7 +88,10 @@ impl ScrubStatus {
             None => ScrubPlace { clean_before_ms: Some(scrub.covers_ms), ..ScrubPlace::new(name, None, None, now_ms) },
             Some(OlderBackups { reason, until_ms, mut names }) => {
                 names.truncate(SCRUB_DETAILS_MAX);
-                ScrubPlace { details: names, ..ScrubPlace::new(name, Some(reason), until_ms.map(|at| at.saturating_add(SCRUB_GRACE_MS)), now_ms) }
+                ScrubPlace {
+                    details: names,
+                    ..ScrubPlace::new(name, Some(reason), until_ms.map(|at| at.saturating_add(SCRUB_GRACE_MS)), now_ms)
+                }
             }
         };
         Ok(Self {
@@ -105,8 +108,15 @@ impl ScrubStatus {
     #[must_use]
     pub fn late(&self) -> Vec<String> {
         let all = self.nodes.iter().chain(&self.sites).chain(&self.targets);
-        let late = all.filter(|place| place.state == ScrubState::Late || place.state == ScrubState::NotConfirmed && place.due_ms.is_some());
-        late.map(|ScrubPlace { name, details, .. }| if details.is_empty() { name.clone() } else { format!("{name}: {}", details.join(", ")) }).collect()
+        let late = all.filter(|place| {
+            place.state == ScrubState::Late || place.state == ScrubState::NotConfirmed && place.due_ms.is_some()
+        });
+        late.map(
+            |ScrubPlace { name, details, .. }| {
+                if details.is_empty() { name.clone() } else { format!("{name}: {}", details.join(", ")) }
+            },
+        )
+        .collect()
     }
 }
 
@@ -145,7 +155,10 @@ fn other_sites(view: &dyn View, scrub: &Scrub, now_ms: u64) -> Result<Vec<ScrubP
         let (reason, due_ms) = if sites::numbers(own.removed).any(|removed| removed == site.number) {
             (Some(ScrubReason::Removed), None)
         } else {
-            ((report.clean_before_ms < scrub.covers_ms).then_some(ScrubReason::Unreported), site_due_ms(report, scrub.covers_ms, now_ms))
+            (
+                (report.clean_before_ms < scrub.covers_ms).then_some(ScrubReason::Unreported),
+                site_due_ms(report, scrub.covers_ms, now_ms),
+            )
         };
         let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0);
         places.push(ScrubPlace { clean_before_ms, ..ScrubPlace::new(site.name, reason, due_ms, now_ms) });
@@ -157,7 +170,11 @@ fn other_sites(view: &dyn View, scrub: &Scrub, now_ms: u64) -> Result<Vec<ScrubP
 fn site_due_ms(report: SiteScrub, covers_ms: u64, now_ms: u64) -> Option<u64> {
     let due_ms = report.due_ms?;
     let earliest_ms = covers_ms + u64::from(report.feed_keep_days) * 86_400_000 + SCRUB_GRACE_MS;
-    Some(if due_ms < now_ms { due_ms } else { due_ms + earliest_ms.saturating_sub(due_ms).next_multiple_of(SCRUB_EVERY_MS) })
+    Some(if due_ms < now_ms {
+        due_ms
+    } else {
+        due_ms + earliest_ms.saturating_sub(due_ms).next_multiple_of(SCRUB_EVERY_MS)
+    })
 }
 
 /// What this site publishes in its profile; `None` while it has never needed a scrub.
@@ -171,7 +188,11 @@ pub fn site_report(app: &App) -> Result<Option<SiteScrub>, ViewError> {
     let is_running = nodes.iter().any(|node| node.reason.is_some());
     let start_ms = if is_running { Some(scrub.started_ms) } else { schedule::next_ms(view)? };
     Ok(Some(SiteScrub {
-        clean_before_ms: nodes.iter().map(|node| node.clean_before_ms.unwrap_or(0).min(scrub.heard_ms)).min().unwrap_or(0),
+        clean_before_ms: nodes
+            .iter()
+            .map(|node| node.clean_before_ms.unwrap_or(0).min(scrub.heard_ms))
+            .min()
+            .unwrap_or(0),
         due_ms: start_ms.map(|at| at + SCRUB_GRACE_MS),
         feed_keep_days: feed_keep_days(view)?,
     }))

@@ -129,7 +129,8 @@ impl Scrubber {
         let (old, node) = (&progress.report, u32::from(self.app.group.member()));
         let is_void = old.node != node || progress.step > Step::Log && self.app.node.log().first_index() <= old.scrub;
         (is_void || (old.scrub, progress.started_ms) != (scrub.index, scrub.started_ms)).then(|| {
-            let (reason, clean_before_ms) = (Some(ScrubReason::Working.into()), if is_void { 0 } else { old.clean_before_ms });
+            let (reason, clean_before_ms) =
+                (Some(ScrubReason::Working.into()), if is_void { 0 } else { old.clean_before_ms });
             let report = NodeScrub { node, scrub: scrub.index, reason, clean_before_ms, ..NodeScrub::default() };
             Progress { started_ms: scrub.started_ms, report, ..Progress::default() }
         })
@@ -137,7 +138,12 @@ impl Scrubber {
 
     /// The highest value in the nodes' reports.
     fn highest(&self, scrub: &Scrub, field: fn(&NodeScrub) -> u64) -> u64 {
-        scrub::reports(self.app.node.projection(), scrub).unwrap_or_default().iter().map(|report| field(report)).max().unwrap_or(0)
+        scrub::reports(self.app.node.projection(), scrub)
+            .unwrap_or_default()
+            .iter()
+            .map(|report| field(report))
+            .max()
+            .unwrap_or(0)
     }
 
     fn snapshots(&self) -> PathBuf {
@@ -148,7 +154,9 @@ impl Scrubber {
     fn turn(&self, scrub: &Scrub, before: &Progress) -> Progress {
         let mut progress = before.clone();
         let blocked = match self.step(scrub, &mut progress) {
-            Ok(next) => (std::mem::replace(&mut progress.step, next) != Step::Done).then(|| ScrubReason::Working.into()),
+            Ok(next) => {
+                (std::mem::replace(&mut progress.step, next) != Step::Done).then(|| ScrubReason::Working.into())
+            }
             Err(blocked) => Some(blocked),
         };
         if blocked.is_some() && self.app.stopping.is_cancelled() {
@@ -157,7 +165,8 @@ impl Scrubber {
         let backed_up = self.backups.shipped_index().unwrap_or(0).min(self.highest(scrub, |report| report.log_end));
         progress.report.backed_up = progress.report.backed_up.max(backed_up);
         progress.report.reason = blocked.as_ref().map(|blocked| blocked.reason.into());
-        progress.report.details = blocked.iter().flat_map(|blocked| &blocked.details).take(SCRUB_DETAILS_MAX).cloned().collect();
+        progress.report.details =
+            blocked.iter().flat_map(|blocked| &blocked.details).take(SCRUB_DETAILS_MAX).cloned().collect();
         if progress != *before {
             tracing::info!(scrub = scrub.index, waiting = ?blocked, "scrub progress");
             let (dir, bytes) = (self.snapshots(), serde_json::to_vec(&progress).unwrap_or_default());
@@ -188,7 +197,8 @@ impl Scrubber {
             }
             Step::Log => {
                 progress.report.log_end = self.seal(scrub)?;
-                let trimmed = self.log.trim_through(progress.report.log_end, self.highest(scrub, |report| report.backed_up));
+                let trimmed =
+                    self.log.trim_through(progress.report.log_end, self.highest(scrub, |report| report.backed_up));
                 let newest = snapshot::list_snapshots(&self.snapshots()).map_err(Blocked::failed)?.pop();
                 progress.report.snapshot = newest.and_then(|dir| dir.file_name()?.to_str()?.parse().ok()).unwrap_or(0);
                 trimmed.map(|()| Step::State)
@@ -240,7 +250,11 @@ impl Scrubber {
     fn rewrite_state(&self) -> Result<(), Blocked> {
         require_room(&self.app.node, &self.disk, 1)?;
         // It gives up before the node would refuse writes.
-        let has_room = || self.disk.check().is_ok_and(|disk| disk.free_bytes.saturating_sub(disk.reserve_bytes) > LOG_SEGMENT_BYTES / 2);
+        let has_room = || {
+            self.disk
+                .check()
+                .is_ok_and(|disk| disk.free_bytes.saturating_sub(disk.reserve_bytes) > LOG_SEGMENT_BYTES / 2)
+        };
         self.app.node.projection().rewrite(&|| !self.app.stopping.is_cancelled() && has_room()).map_err(Blocked::failed)
     }
 }

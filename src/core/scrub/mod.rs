@@ -103,7 +103,18 @@ fn start(ctx: &mut Context<'_>, covers_ms: u64) -> Ruled<()> {
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) fn samples() -> Vec<crate::samples::Sample> {
     let (reason, details) = (Some(row::ScrubReason::Leftovers.into()), vec!["quarantine".to_owned()]);
-    let report = NodeScrub { node: 2, applied: 12, scrub: 9, reason, details, clean_before_ms: 5, files_ms: 31, log_end: 10, snapshot: 11, backed_up: 8 };
+    let report = NodeScrub {
+        node: 2,
+        applied: 12,
+        scrub: 9,
+        reason,
+        details,
+        clean_before_ms: 5,
+        files_ms: 31,
+        log_end: 10,
+        snapshot: 11,
+        backed_up: 8,
+    };
     vec![
         ("scrub", Key::Scrub, Scrub { index: 9, started_ms: 30, covers_ms: 20, heard_ms: 25 }.into()),
         ("node_scrub", Key::NodeScrub(2), report.into()),

@@ -227,7 +227,8 @@ impl SearchIndex {
         messages.dedup();
         for (channel, place) in messages {
             let plan = EmbeddingPlan { model: "", channels: &[channel], accept: &|_, _| true };
-            Reconciler { view, plan: &plan, embeddings, attachments: &self.0.attachments, file: &file }.reconcile(channel, place, 0)?;
+            Reconciler { view, plan: &plan, embeddings, attachments: &self.0.attachments, file: &file }
+                .reconcile(channel, place, 0)?;
         }
         std::fs::File::open(&embeddings.path).and_then(|file| file.sync_data()).map_err(embeddings.error("sync"))
     }

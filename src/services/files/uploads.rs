@@ -328,7 +328,10 @@ impl Uploads {
     }
 
     /// Forgets the uploads that were sent and whose content has been deleted since.
-    pub(super) fn forget_sent(&self, is_deleted: impl Fn(&BlobHash) -> Result<bool, FileError>) -> Result<(), FileError> {
+    pub(super) fn forget_sent(
+        &self,
+        is_deleted: impl Fn(&BlobHash) -> Result<bool, FileError>,
+    ) -> Result<(), FileError> {
         let sent = Vec::from_iter(self.known.lock().values().filter(|upload| upload.sent).cloned());
         for upload in sent {
             if upload.hash().map_or(Ok(false), |hash| is_deleted(&hash))? {

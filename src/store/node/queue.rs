@@ -92,7 +92,11 @@ pub(super) struct Work {
 
 impl Work {
     pub(super) const fn is_empty(&self) -> bool {
-        self.proposals.is_empty() && self.received.is_empty() && self.tasks.is_empty() && self.trim_below.is_none() && !self.seal
+        self.proposals.is_empty()
+            && self.received.is_empty()
+            && self.tasks.is_empty()
+            && self.trim_below.is_none()
+            && !self.seal
     }
 }
 

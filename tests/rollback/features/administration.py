@@ -77,6 +77,12 @@ def maintenance(team: Team) -> Steps:
     team.owner.get("admin/support")
 
 
+def scrub(team: Team) -> Steps:
+    team.owner.get("admin/scrub")
+    yield
+    team.owner.post("admin/scrub")
+
+
 def exports(team: Team) -> Steps:
     user = team.add_user()
     user.post("exports", scope="own")
@@ -89,4 +95,4 @@ def exports(team: Team) -> Steps:
     user.delete(f"admin/approvals/{second}")
 
 
-FEATURES = [exports, settings, relays, backup_settings, backups, maintenance]
+FEATURES = [exports, settings, relays, backup_settings, backups, maintenance, scrub]

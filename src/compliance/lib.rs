@@ -1,0 +1,5 @@
+//! The jobs of retention, scrubbing and erasure.
+
+pub mod limits;
+pub mod retention;
+pub mod scrub;
