@@ -11,9 +11,14 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::support::load::Senders;
-use crate::support::{Person, files, residue, until};
+use crate::support::{Options, Person, files, residue, until};
 
 const SENDERS: Senders = Senders { ws: 1, http: 1, gap: Duration::from_millis(50) };
+
+/// A scrub waits for the indexer, which a busy machine starves. So only some tests have one.
+fn without_index() -> Options {
+    Options { env: vec![("HOLDFAST_SEARCH_INDEX".to_owned(), "false".to_owned())], ..Options::plain() }
+}
 
 /// A word in a message, an earlier version of it, and a file's name and content.
 struct Secret {

@@ -1,13 +1,13 @@
 //! Pairs, clusters and sites.
 
-use super::{SENDERS, Secret, start, until_reasons};
+use super::{SENDERS, Secret, start, until_reasons, without_index};
 use crate::support::raft::{self, Cluster};
 use crate::support::sites::Site;
-use crate::support::{Load, Options, Pair, PairOptions, Server, residue};
+use crate::support::{Load, Pair, PairOptions, Server, residue};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pair_fails_no_send_and_keeps_the_log_for_an_absent_node() {
-    let mut pair = Pair::start(PairOptions::default()).await;
+    let mut pair = Pair::start(PairOptions { env: without_index().env, ..PairOptions::default() }).await;
     let secret = Secret::send(&pair.owner).await;
     secret.until_in(pair.nodes[1].data(), &["log", "state", "blobs"]).await;
     secret.delete(&pair.owner).await;
@@ -39,8 +39,8 @@ async fn a_pair_fails_no_send_and_keeps_the_log_for_an_absent_node() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_and_its_replica_fail_no_send() {
-    let cluster = Cluster::start(3).await;
-    let replica = raft::join_replica(&cluster.nodes[0], Options::plain(), &[]).await;
+    let cluster = Cluster::start_with(vec![without_index(); 3]).await;
+    let replica = raft::join_replica(&cluster.nodes[0], without_index(), &[]).await;
     let secret = Secret::send(&cluster.owner).await;
     for node in cluster.nodes.iter().chain([&replica]) {
         secret.until_in(node.data(), &["log", "state"]).await;

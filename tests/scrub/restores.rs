@@ -28,10 +28,11 @@ async fn assert_reinstated(data: &Path, owner: &Person, secret: &Secret) {
 #[tokio::test(flavor = "multi_thread")]
 async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_back() {
     let (clock, backups, scratch) = (Clock::new(), tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
-    let (secret, held) = (Secret::send(&owner).await, owner.channel("public", &[]).await);
     let (key, key_file) = (holdfast_backup::crypt::Identity::generate(), scratch.path().join("key"));
     key.write_new(&key_file, "2027-01-01T00:00:00Z").unwrap();
+    let options = Options::plain().config(&format!("[backup]\ndrill_key = '{}'\n", key_file.display()));
+    let (mut server, owner) = Server::start_set_up(clock.options(options)).await;
+    let (secret, held) = (Secret::send(&owner).await, owner.channel("public", &[]).await);
     let version = owner.api.get("/admin/backups/settings").await.expect(200)["version"].clone();
     owner
         .api
@@ -66,7 +67,7 @@ async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_bac
     .await;
     until_reasons(&owner, "nodes", &["clean"]).await;
     residue::assert_erased(server.data(), &secret.word);
-    server.command(&["backup", "drill", "disk", "--key", key_file]).run().await.expect(0);
+    server.command(&["backup", "drill", "disk"]).run().await.expect(0);
     server.kill9();
 
     let (elsewhere, flags) = (scratch.path().join("data"), ["--key", key_file, "--backup", old.as_str().unwrap()]);

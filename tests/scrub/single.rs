@@ -60,7 +60,7 @@ async fn deleted_text_leaves_the_disk_and_then_the_backups() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_scrub_resumes_after_kills_and_a_lack_of_space() {
-    let (mut server, owner) = Server::start_set_up(crate::support::raft::with_fixed_port(Options::plain())).await;
+    let (mut server, owner) = Server::start_set_up(crate::support::raft::with_fixed_port(super::without_index())).await;
     let (secret, channel) = (Secret::send(&owner).await, owner.channel("public", &[]).await);
     let book = load::flood(&owner, &channel, 500).await;
     let other = owner.channel("public", &[]).await;
@@ -74,6 +74,7 @@ async fn a_scrub_resumes_after_kills_and_a_lack_of_space() {
     assert_eq!(until_reasons(&owner, "nodes", &["no_room"]).await["nodes"][0]["state"], "late");
     owner.api.post("/admin/scrub", json!({})).await.refused(409, "scrub_no_room");
     server.change(|options| drop(options.env.pop()));
+    server.kill9();
     server.restart().await;
 
     let (progress, copy) = (server.data().join("snapshots/scrub.json"), server.data().join("state.rewriting"));

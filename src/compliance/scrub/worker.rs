@@ -25,7 +25,7 @@ use crate::limits::{SCRUB_DETAILS_MAX, SCRUB_RETRY_MS, SCRUB_STATE_COPIES, SCRUB
 const FILE: &str = "scrub.json";
 
 /// The state follows the log, because a rebuild from an older snapshot would write removed text into it again.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Step {
     #[default]
@@ -168,7 +168,9 @@ impl Scrubber {
         progress.report.details =
             blocked.iter().flat_map(|blocked| &blocked.details).take(SCRUB_DETAILS_MAX).cloned().collect();
         if progress != *before {
-            tracing::info!(scrub = scrub.index, waiting = ?blocked, "scrub progress");
+            let (reason, details) =
+                (blocked.map(|blocked| tracing::field::debug(blocked.reason)), progress.report.details.join("; "));
+            tracing::info!(scrub = scrub.index, step = ?progress.step, reason, details, "scrub progress");
             let (dir, bytes) = (self.snapshots(), serde_json::to_vec(&progress).unwrap_or_default());
             if let Err(error) = create_private_dir(&dir).and_then(|()| write_private(&dir.join(FILE), &bytes)) {
                 tracing::warn!(%error, "cannot store the scrub's progress: a restart will repeat a step");
