@@ -42,6 +42,7 @@ mod import;
 pub(crate) mod jobs;
 pub(crate) mod logs;
 mod retention;
+mod scrub;
 pub(crate) mod support;
 pub(crate) mod update;
 

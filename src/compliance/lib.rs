@@ -2,3 +2,4 @@
 
 pub mod limits;
 pub mod retention;
+pub mod scrub;

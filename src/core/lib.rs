@@ -31,6 +31,7 @@ pub mod retention;
 pub mod rows;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
+pub mod scrub;
 pub mod sites;
 pub mod text;
 pub mod updates;

@@ -248,6 +248,7 @@ impl Machine {
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
             Command::Compliance(c) => crate::compliance::run(ctx, c),
             Command::Retention(c) => crate::retention::run(ctx, c),
+            Command::Scrub(c) => crate::scrub::run(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
             Command::UpdateCluster(c) => cluster::update(ctx, c),
             Command::App(c) => crate::chat::apps::run(ctx, c),

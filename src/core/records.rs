@@ -35,6 +35,7 @@ use super::rows::{Keywords, Press, PressResult, QueuedPress, Tally, Vote};
 use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
+use super::scrub::row::{NodeScrub, Scrub};
 use super::sites::row::{
     AwaitedFile, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer, SiteScope,
 };
@@ -614,6 +615,10 @@ records! {
     215 ImportedAccount(key: u64) => ImportedAccount = 1, Small, "imported_accounts", since 5;
     /// The conversation of one of its channels.
     216 ImportedChannel(key: u64) => ImportedChannel = 1, Small, "imported_channels", since 5;
+    /// The latest scrub.
+    217 Scrub => Scrub = 1, Small, "scrub", since 5;
+    /// How far a node is with it.
+    218 NodeScrub(node: u64) => NodeScrub = 1, Long, "node_scrubs", since 5;
     /// A request that takes two admins.
     220 Approval(id: u64) => Approval = 1, Long, "approvals", since 5;
     /// The key that signs exports.

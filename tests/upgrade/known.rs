@@ -201,6 +201,7 @@ const ACTS: Known = &[
             "hold.place",
             "retention.resume",
             "retention.update",
+            "scrub.start",
             "approval.reject",
             "approval.request",
             "approval.withdraw",

@@ -61,6 +61,7 @@ const NAMES: &[(&str, &str)] = &[
     ("PUT admin/retention/policies/{}", "set_retention"),
     ("POST admin/retention/policies/{}/preview", "preview_retention"),
     ("POST admin/retention/run", "run_retention"),
+    ("POST admin/scrub", "start_scrub"),
     ("POST admin/holds", "place_hold"),
     ("POST admin/holds/{}/extension", "extend_hold"),
     ("POST admin/holds/{}/release", "release_hold"),

@@ -94,7 +94,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules | K::Approval(_) | K::ExportKey
         | K::HoldSeen(_) | K::HeldMember(..) | K::Preserved(..) | K::PurgeDue(_) | K::Trimmed(_) | K::RetentionState | K::LastRemoval | K::Eviction(_)
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
-        | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..)
+        | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..) | K::Scrub | K::NodeScrub(_)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
         | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision | K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]

@@ -31,6 +31,9 @@ pub struct Profile {
     /// The local functions that it uses. Version 0.2 does not publish them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub functions: Option<super::local::Inventory>,
+    /// How far its nodes have erased removed data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scrub: Option<crate::scrub::row::SiteScrub>,
     /// Its state of retention and holds, once they are used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention: Option<super::retention::SiteReport>,

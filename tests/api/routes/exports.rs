@@ -12,6 +12,8 @@ pub(super) fn routes() -> Vec<Route> {
         route("DELETE", "/exports/current", Guest),
         route("GET", "/exports/{export}/file", Guest),
         route("GET", "/admin/approvals", Auditor),
+        route("GET", "/admin/scrub", Auditor),
+        route("POST", "/admin/scrub", Admin),
         with_body("POST", "/admin/approvals", Admin, json!({"subject": "export", "reason": "x"})),
         with_body("POST", "/admin/approvals/{approval_id}/decision", Admin, json!({"approve": true})),
         route("DELETE", "/admin/approvals/{approval_id}", Admin),

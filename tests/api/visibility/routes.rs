@@ -140,6 +140,7 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/admin/figures", Auditors),
     ("/admin/files", Auditors),
     ("/admin/log/check", Auditors),
+    ("/admin/scrub", Auditors),
     ("/admin/logs", Auditors),
     ("/admin/mail", Auditors),
     ("/admin/overview", Auditors),

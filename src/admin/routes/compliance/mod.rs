@@ -2,6 +2,7 @@
 
 pub(crate) mod holds;
 pub(crate) mod retention;
+pub(crate) mod scrub;
 pub(crate) mod subjects;
 
 use holdfast_api::routes;
@@ -16,6 +17,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(retention::preview))
         .routes(routes!(retention::one, retention::set))
         .routes(routes!(retention::run))
+        .routes(routes!(scrub::status, scrub::start))
         .routes(routes!(holds::list, holds::place))
         .routes(routes!(holds::extend))
         .routes(routes!(holds::release))
