@@ -32,6 +32,11 @@ pub fn channel_id(desk: u64, visitor: UserId) -> ChannelId {
     ChannelId(DERIVED | hash_numbers([u64::from_le_bytes(*b"helpdesk"), desk, visitor.0]))
 }
 
+pub(crate) fn channel_name(view: &dyn View, desk: u64, visitor: UserId) -> Read<String> {
+    let name = format!("{} · {}", senders::name(view, UserId(desk))?, senders::name(view, visitor)?);
+    Ok(name.chars().take(CHANNEL_NAME_CHARS_MAX).collect())
+}
+
 /// The case that a channel is.
 pub fn get(view: &(impl View + ?Sized), channel: ChannelId) -> Read<Option<Case>> {
     Ok(if channel.0 & DERIVED == 0 { None } else { view.row::<Case>(Key::Case(channel))?.map(|row| *row) })
@@ -144,9 +149,7 @@ pub(super) fn open(ctx: &mut Context<'_>, rings: &mut SentRings, desk: u64) -> R
         return join(ctx, id, visitor);
     }
     if ctx.changes.get(&Key::Channel(id))?.is_none() {
-        let name =
-            format!("{} · {}", senders::name(&ctx.changes, UserId(desk))?, senders::name(&ctx.changes, visitor)?);
-        let (name, kind) = (name.chars().take(CHANNEL_NAME_CHARS_MAX).collect(), ChannelKind::Private.into());
+        let (name, kind) = (channel_name(&ctx.changes, desk, visitor)?, ChannelKind::Private.into());
         let row = rows::Channel {
             id: id.0,
             kind,

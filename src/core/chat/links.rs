@@ -188,7 +188,7 @@ pub(super) fn overrule(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
 }
 
 /// Makes an account a local one. Gives whose it was.
-pub(super) fn forget(ctx: &mut Context<'_>, user: UserId) -> Ruled<Option<Arc<Link>>> {
+pub(crate) fn forget(ctx: &mut Context<'_>, user: UserId) -> Ruled<Option<Arc<Link>>> {
     let link = of(&ctx.changes, user)?;
     if let Some(link) = &link {
         ctx.changes.delete(key_of(link.directory, &link.person))?;

@@ -115,7 +115,7 @@ fn of_channel(ctx: &mut Context<'_>, id: ChannelId, file: Option<&rows::File>) -
 }
 
 /// Changes the picture, unless it is so already.
-pub(super) fn put(ctx: &mut Context<'_>, of: u64, file: Option<&rows::File>) -> Ruled<bool> {
+pub(crate) fn put(ctx: &mut Context<'_>, of: u64, file: Option<&rows::File>) -> Ruled<bool> {
     let key = Key::Picture(of);
     let old = ctx.changes.row::<rows::Picture>(key)?.map_or_else(Default::default, |row| (*row).clone());
     let hash = file.map_or_else(Default::default, |file| bytes::Bytes::copy_from_slice(&file.hash));

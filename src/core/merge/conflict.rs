@@ -129,7 +129,7 @@ pub(super) fn after_refusal(ctx: &mut Context<'_>, work: (&Salvage, &Envelope), 
     let command = work.1.command.as_ref().ok_or(RefusalCode::InvalidCommand)?;
     let facts = command.facts();
     let Late::Conflict { kind, subject, seq, moot } = facts.late else { return Ok(Reply::Done) };
-    if moot == Some(refusal.code) || is_so_already(ctx, command)? {
+    if moot == Some(refusal.code) || refusal.code == RefusalCode::UserErased || is_so_already(ctx, command)? {
         return Ok(Reply::Done);
     }
     let clash = Clash::new(kind, subject.unwrap_or(ctx.id), refusal.code);

@@ -139,14 +139,17 @@ fn run_late(
     before: &dyn View,
 ) -> Ruled<Reply> {
     use crate::sites;
-    let Some((site, command)) = sites::own(before)?.zip(work.1.command.as_ref()) else {
-        return late::run(machine, ctx, work);
+    let command = work.1.command.as_ref().ok_or(RefusalCode::InvalidCommand)?;
+    let mut run = |ctx: &mut Context<'_>| {
+        let reply = late::run(machine, ctx, work)?;
+        crate::erasure::guard(ctx, command).map(|()| reply)
     };
+    let Some(site) = sites::own(before)? else { return run(ctx) };
     ctx.id = sites::entry_id(before, &site, ctx.id, ctx.actor, command)?;
     if sites::has_returned(before, ctx.id, ctx.actor, command)? {
         return Ok(Reply::Done);
     }
-    let reply = late::run(machine, ctx, work)?;
+    let reply = run(ctx)?;
     if !matches!(command, Command::Site(_)) {
         crate::chat::copies::synchronise(ctx)?;
         sites::export(ctx, before).inspect_err(|_| machine.sent.forget(crate::ids::UserId(ctx.actor.user)))?;

@@ -67,6 +67,7 @@ pub(crate) fn export_to_zone(ctx: &mut Context<'_>, before: &dyn View, zone: &st
             to_show.push(name);
         }
     }
+    writes.iter().try_for_each(|write| super::erased::seal(&mut ledger, write))?;
     zones::settle(&mut ledger)?;
     // Some rows depend on more than the rule knows: zones, name conflicts, other sites' versions.
     for name in to_show.iter().filter(|name| !site.indexing && show::is_exact(name.kind())) {

@@ -9,6 +9,7 @@ mod branch;
 pub mod cells;
 pub mod commands;
 pub mod conflicts;
+mod erased;
 mod export;
 mod fields;
 pub mod files;

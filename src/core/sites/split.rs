@@ -160,6 +160,14 @@ pub(super) fn write(ledger: &mut Ledger<'_, '_>, name: &Name, value: Bytes) -> R
     for_kind!(name.kind(), of(ledger, name, &value)).unwrap_or_else(|| ledger.write(name, value))
 }
 
+/// The cells of a record's fields; none if its kind is not split.
+pub(super) fn field_names(whole: &Name) -> Vec<Name> {
+    fn of<T: Record>(whole: &Name) -> Vec<Name> {
+        T::FIELDS.iter().map(|field| field.cell_name(whole)).collect()
+    }
+    for_kind!(whole.kind(), of(whole)).unwrap_or_default()
+}
+
 fn field_name(name: &Name) -> &str {
     name.text.split_once('/').map_or("", |(_, field)| field)
 }

@@ -11,7 +11,8 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 
-use super::exporter::{Exporter, visit_rows};
+use super::exporter::{Exporter};
+use crate::paging::visit_rows;
 
 impl Exporter<'_> {
     /// Writes each channel's messages, then `channels.jsonl`.

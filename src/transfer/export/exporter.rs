@@ -11,15 +11,14 @@ use holdfast_base::blobs::{BlobError, BlobHash};
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_core::compliance::commands::ExportScope;
 use holdfast_core::keys::Key;
-use holdfast_core::rows::{self, TypedRow};
+use holdfast_core::rows;
 use holdfast_core::sites::{self, zones};
-use holdfast_core::view::{Direction, View, ViewExt as _};
+use holdfast_core::view::{View, ViewExt as _};
 use serde::Serialize;
 
 use super::job::Job;
 use super::output::{Output, io_error, unnamed_file};
 use super::{ExportResult, provenance, signing_key};
-use crate::limits::EXPORT_PAGE_ROWS;
 
 pub(super) struct Exporter<'a> {
     app: &'a App,
@@ -72,30 +71,6 @@ pub(super) fn write(app: &App, job: &Job, disk: &DiskWatch) -> Result<(File, Exp
 /// The name of an enum's variant in JSON.
 pub(super) fn api_name(variant: impl Serialize) -> String {
     serde_json::json!(variant).as_str().unwrap_or_default().to_owned()
-}
-
-/// Visits the rows whose keys end in the numbers of `range`, a page at a time, until `visit` returns `false`.
-pub(super) fn visit_rows<R: TypedRow>(
-    view: &dyn View,
-    key: impl Fn(u64) -> Key,
-    range: std::ops::RangeInclusive<u64>,
-    mut visit: impl FnMut(u64, &R) -> Result<bool, ApiError>,
-) -> Result<(), ApiError> {
-    let (mut next, last) = range.into_inner();
-    while next <= last {
-        let page = view.rows::<R>(key(next)..=key(last), Direction::Up, EXPORT_PAGE_ROWS)?;
-        for (key, row) in &page {
-            let number = key.rank() as u64;
-            if !visit(number, row)? {
-                return Ok(());
-            }
-            next = number.saturating_add(1);
-        }
-        if page.len() < EXPORT_PAGE_ROWS {
-            break;
-        }
-    }
-    Ok(())
 }
 
 impl Exporter<'_> {

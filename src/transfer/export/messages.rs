@@ -13,7 +13,8 @@ use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 
 use super::content::Reply;
-use super::exporter::{Exporter, visit_rows};
+use super::exporter::{Exporter};
+use crate::paging::visit_rows;
 
 /// The replies of a thread that have yet to be written.
 #[derive(Clone, Copy)]

@@ -4,9 +4,10 @@
 //! while the records wait in a spool file.
 
 use std::fs::File;
-use std::io::{self, BufWriter, Read, Seek as _, Write as _};
+use std::io::{self, Read};
 use std::path::Path;
 
+use age::x25519::Recipient;
 use axum::http::StatusCode;
 use holdfast_api::ApiError;
 use holdfast_archive::native::Writer;
@@ -15,6 +16,7 @@ use holdfast_base::ops::durable_file::FILE_MODE;
 use serde::Serialize;
 
 use super::job::{Job, random_bytes};
+use super::spool::{Spool, encrypt};
 use crate::limits::{EXPORT_PIECE_BYTES, EXPORT_SPARE_BYTES, EXPORT_SYNC_BYTES};
 
 fn no_space() -> ApiError {
@@ -41,21 +43,34 @@ pub(super) fn unnamed_file(dir: &Path) -> Result<File, ApiError> {
     Ok(file)
 }
 
+/// The parts that can be written at the same time.
+#[derive(Clone, Copy)]
+pub(super) enum Lane {
+    Records,
+    Table,
+}
+
 pub(super) struct Output<'a> {
     pub(super) writer: Writer,
     job: &'a Job,
     disk: &'a DiskWatch,
     archive: &'a File,
-    spool: BufWriter<&'a File>,
-    buffer: Vec<u8>,
+    /// For each lane: its file, and the part in it.
+    spools: [(File, Option<Spool>); 2],
+    is_encrypted: bool,
     unsynced_bytes: u64,
 }
 
 impl<'a> Output<'a> {
-    pub(super) fn new(job: &'a Job, disk: &'a DiskWatch, archive: &'a File, spool: &'a File) -> Result<Self, ApiError> {
-        let writer = Writer::new(archive.try_clone().map_err(io_error)?);
-        let spool = BufWriter::with_capacity(EXPORT_PIECE_BYTES, spool);
-        Ok(Self { writer, job, disk, archive, spool, buffer: Vec::new(), unsynced_bytes: 0 })
+    /// With a recipient, nothing reaches the disk unencrypted.
+    pub(super) fn new(job: &'a Job, disk: &'a DiskWatch, archive: &'a File, recipient: Option<&Recipient>) -> Result<Self, ApiError> {
+        let file = archive.try_clone().map_err(io_error)?;
+        let writer = match recipient {
+            Some(recipient) => Writer::encrypted(encrypt(file, recipient).map_err(io_error)?),
+            None => Writer::new(file),
+        };
+        let spools = [(unnamed_file(disk.path())?, None), (unnamed_file(disk.path())?, None)];
+        Ok(Self { writer, job, disk, archive, spools, is_encrypted: recipient.is_some(), unsynced_bytes: 0 })
     }
 
     pub(super) fn require_space(&self, bytes: u64) -> Result<(), ApiError> {
@@ -69,37 +84,48 @@ impl<'a> Output<'a> {
 
     /// Adds a line to the part that [`Self::end_records`] will name.
     pub(super) fn add_record(&mut self, record: &impl Serialize) -> Result<(), ApiError> {
-        self.buffer.clear();
-        serde_json::to_writer(&mut self.buffer, record).map_err(ApiError::internal)?;
-        self.buffer.push(b'\n');
-        self.spool.write_all(&self.buffer).map_err(io_error)?;
-        self.count_written()
+        let mut line = serde_json::to_vec(record).map_err(ApiError::internal)?;
+        line.push(b'\n');
+        self.append(Lane::Records, &line)
     }
 
     pub(super) fn end_records(&mut self, name: &str) -> Result<(), ApiError> {
-        let (bytes, mut spool) = (self.spool.stream_position().map_err(io_error)?, *self.spool.get_ref());
-        spool.rewind().map_err(io_error)?;
-        self.add_part(name, spool.take(bytes))?;
-        spool.rewind().map_err(io_error)
+        self.end(Lane::Records, name)
+    }
+
+    pub(super) fn append(&mut self, lane: Lane, bytes: &[u8]) -> Result<(), ApiError> {
+        let spool = match &mut self.spools[lane as usize] {
+            (_, Some(spool)) => spool,
+            (file, empty) => empty.insert(Spool::new(file, self.is_encrypted).map_err(io_error)?),
+        };
+        spool.append(bytes).map_err(io_error)?;
+        self.count_written(bytes.len())
+    }
+
+    /// Moves the contents of a lane into the archive.
+    pub(super) fn end(&mut self, lane: Lane, name: &str) -> Result<(), ApiError> {
+        match self.spools[lane as usize].1.take() {
+            Some(spool) => self.add_part(name, spool.into_reader().map_err(io_error)?),
+            None => self.add_part(name, io::empty()),
+        }
     }
 
     pub(super) fn add_part(&mut self, name: &str, mut content: impl Read) -> Result<(), ApiError> {
         self.writer.start_part(name).map_err(io_error)?;
-        loop {
-            self.buffer.clear();
-            if content.by_ref().take(EXPORT_PIECE_BYTES as u64).read_to_end(&mut self.buffer).map_err(io_error)? == 0 {
-                return Ok(());
-            }
-            self.writer.append(&self.buffer).map_err(io_error)?;
-            self.count_written()?;
+        let mut piece = Vec::new();
+        while content.by_ref().take(EXPORT_PIECE_BYTES as u64).read_to_end(&mut piece).map_err(io_error)? > 0 {
+            self.writer.append(&piece).map_err(io_error)?;
+            self.count_written(piece.len())?;
+            piece.clear();
         }
+        Ok(())
     }
 
-    fn count_written(&mut self) -> Result<(), ApiError> {
-        self.unsynced_bytes += self.buffer.len() as u64;
+    fn count_written(&mut self, bytes: usize) -> Result<(), ApiError> {
+        self.unsynced_bytes += bytes as u64;
         if self.unsynced_bytes >= EXPORT_SYNC_BYTES {
             self.unsynced_bytes = 0;
-            self.archive.sync_data().and_then(|()| self.spool.get_ref().sync_data()).map_err(io_error)?;
+            self.spools.iter().map(|(file, _)| file).chain([self.archive]).try_for_each(File::sync_data).map_err(io_error)?;
             let bytes = self.archive.metadata().map_err(io_error)?.len();
             self.job.status.lock().bytes = bytes;
             self.require_space(EXPORT_SYNC_BYTES)?;

@@ -13,7 +13,8 @@ use holdfast_core::rows::{self, CardField, Role};
 use holdfast_core::sites::{self, zones};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
-use super::exporter::{Exporter, api_name, visit_rows};
+use super::exporter::{Exporter, api_name};
+use crate::paging::visit_rows;
 
 impl Exporter<'_> {
     /// Comes last, when all references are known.

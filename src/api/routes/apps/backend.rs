@@ -8,6 +8,7 @@ use holdfast_base::tokens::token_hash;
 use holdfast_core::chat::apps::commands::{Action, AppCommand, ExternalId, PutAppChannel, PutAppUser, SetAppMember};
 use holdfast_core::chat::{Reply, apps, forms};
 use holdfast_core::command::Command;
+use holdfast_core::erasure::commands::{self as erasure, AppOrder, ErasureTerms};
 use holdfast_core::event::{Channel, User};
 use holdfast_core::{rows, sites};
 use holdfast_services::actions::Caller;
@@ -164,4 +165,29 @@ pub(crate) async fn remove_member(
     responses((status = 200, body = UserSites), (status = "4XX", body = Problem)))]
 pub(crate) async fn list_sites(backend: Backend) -> Result<axum::Json<UserSites>, ApiError> {
     describe(&backend.server, sites::takeover::of_apps(backend.server.node.projection())?)
+}
+
+/// What an erasure includes.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AppErasure {
+    /// Also deletes the user's messages and files.
+    #[serde(default)]
+    delete_messages: bool,
+}
+
+/// Erases a user. This cannot be undone, and the app cannot use this ID again.
+#[utoipa::path(post, path = "/app/users/{user}/erasure", tag = "apps", request_body = AppErasure, security(("app_key" = [])),
+    params(("user" = String, Path)),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn erase_user(
+    backend: Backend,
+    Place(user): Place<String>,
+    Json(AppErasure { delete_messages }): Json<AppErasure>,
+) -> Result<StatusCode, ApiError> {
+    let view = backend.server.node.projection();
+    let terms = ErasureTerms { user: apps::user_id(view, &*apps::find(view, backend.id)?, &user)?.0, delete_messages };
+    let order = erasure::Action::Order(AppOrder { key_hash: backend.key_hash, terms });
+    backend.server.act(backend.caller, order.into()).await?;
+    Ok(StatusCode::NO_CONTENT)
 }

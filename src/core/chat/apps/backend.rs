@@ -22,14 +22,14 @@ use crate::sites::DERIVED;
 use crate::view::{View, ViewExt};
 
 /// The ID that an app's own ID stands for, and the record that marks it as the app's.
-fn derive(ctx: &Context<'_>, app: &App, kind: &str, external: &str) -> Ruled<(u64, AppRecord)> {
+fn derive(view: &dyn View, app: &App, kind: &str, external: &str) -> Ruled<(u64, AppRecord)> {
     let hash = blake3::hash(&[&app.id.to_le_bytes(), &app.salt[..], kind.as_bytes(), external.as_bytes()].concat());
     let bits = hash.as_bytes().first_chunk().copied().map_or(0, u128::from_le_bytes);
     let (id, check) = (DERIVED | bits as u64, (bits >> u64::BITS) as u64);
-    let record = ctx.changes.row::<AppRecord>(Key::AppRecord(id))?;
+    let record = view.row::<AppRecord>(Key::AppRecord(id))?;
     let is_taken = match &record {
         Some(record) => (record.app, record.check) != (app.id, check),
-        None => ctx.changes.get(&Key::User(UserId(id)))?.or(ctx.changes.get(&Key::Channel(ChannelId(id)))?).is_some(),
+        None => view.get(&Key::User(UserId(id)))?.or(view.get(&Key::Channel(ChannelId(id)))?).is_some(),
     };
     if is_taken {
         return Err(RefusalCode::Forbidden.into());
@@ -37,8 +37,13 @@ fn derive(ctx: &Context<'_>, app: &App, kind: &str, external: &str) -> Ruled<(u6
     Ok((id, record.map_or(AppRecord { app: app.id, check, disabled: false }, |record| *record)))
 }
 
+/// The account that an app's own ID for a user stands for. It may not exist.
+pub fn user_id(view: &dyn View, app: &App, external: &str) -> Ruled<UserId> {
+    Ok(UserId(derive(view, app, "user", external)?.0))
+}
+
 fn find_user(ctx: &Context<'_>, app: &App, external: &str) -> Ruled<(Arc<rows::User>, AppRecord)> {
-    let (id, record) = derive(ctx, app, "user", external)?;
+    let (id, record) = derive(&ctx.changes, app, "user", external)?;
     Ok((ctx.changes.row(Key::User(UserId(id)))?.ok_or(RefusalCode::UserNotFound)?, record))
 }
 
@@ -60,7 +65,7 @@ pub(super) fn put_user(ctx: &mut Context<'_>, app: &App, command: &PutAppUser) -
     if !is_late && command.role.is_some_and(|role| role != i32::from(Role::Guest) && role != app.settings.role) {
         return Err(RefusalCode::Forbidden.into());
     }
-    let (id, record) = derive(ctx, app, "user", &command.user)?;
+    let (id, record) = derive(&ctx.changes, app, "user", &command.user)?;
     let display_name = command.display_name.clone();
     let row = if let Some(old) = ctx.changes.row::<rows::User>(Key::User(UserId(id)))? {
         let new = rows::User {
@@ -101,7 +106,7 @@ pub(super) fn disable_user(ctx: &mut Context<'_>, app: &App, external: &str) -> 
 }
 
 pub(super) fn put_channel(ctx: &mut Context<'_>, app: &App, command: &PutAppChannel) -> Ruled<Reply> {
-    let (id, record) = derive(ctx, app, "channel", &command.channel)?;
+    let (id, record) = derive(&ctx.changes, app, "channel", &command.channel)?;
     let old = ctx.changes.row::<rows::Channel>(Key::Channel(ChannelId(id)))?;
     let first =
         || rows::Channel { id, kind: ChannelKind::Private.into(), created_ms: ctx.now_ms, ..rows::Channel::default() };
@@ -131,7 +136,7 @@ pub(super) fn put_channel(ctx: &mut Context<'_>, app: &App, command: &PutAppChan
 }
 
 pub(super) fn set_member(ctx: &mut Context<'_>, app: &App, command: &SetAppMember) -> Ruled<Reply> {
-    let id = ChannelId(derive(ctx, app, "channel", &command.channel)?.0);
+    let id = ChannelId(derive(&ctx.changes, app, "channel", &command.channel)?.0);
     let channel = crate::access::channel(&ctx.changes, id)?;
     let user = UserId(find_user(ctx, app, &command.user)?.0.id);
     let action = match (ctx.changes.row::<rows::Member>(Key::Member(id, user))?, command.is_member) {

@@ -22,6 +22,7 @@ use crate::refusal::RefusalCode;
 use crate::rows::{self, App, AppKey, AppRecord, AppSettings, Role};
 use crate::sites::{self, DERIVED, Read};
 use crate::view::{Direction, View, ViewExt};
+pub use backend::user_id;
 use commands::{Action, AppCommand, CreateApp};
 
 /// All apps, oldest first.

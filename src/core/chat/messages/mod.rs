@@ -289,7 +289,7 @@ pub(crate) fn delete(ctx: &mut Context<'_>, command: &DeleteMessage) -> Ruled<Re
 }
 
 /// Takes text, files and marks of a message away, whoever may.
-pub(super) fn take_away(
+pub(crate) fn take_away(
     ctx: &mut Context<'_>,
     (id, seq): (ChannelId, u64),
     message: &Arc<rows::Message>,

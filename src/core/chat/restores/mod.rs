@@ -182,7 +182,7 @@ fn judge(ctx: &Context<'_>, id: ChannelId, (wanted, overwrite): (&RestoredMessag
     let Some(row) = ctx.changes.row::<rows::Message>(Key::Message(id, wanted.seq))? else {
         return Ok(Verdict::Missing);
     };
-    Ok(if row.id != wanted.id {
+    Ok(if row.id != wanted.id || crate::erasure::deletes_messages(&ctx.changes, UserId(row.sender))? {
         Verdict::Missing
     } else if row.deleted_ms != 0 {
         Verdict::Restore(row)

@@ -127,7 +127,7 @@ fn files_of(transcript: &Transcript) -> Ruled<Vec<rows::File>> {
 }
 
 /// The transcript as a message body. Each entry is one line, so that no text can pass for a line of another author.
-fn plain_text(transcript: &Transcript, chinese: bool) -> String {
+pub(crate) fn plain_text(transcript: &Transcript, chinese: bool) -> String {
     let (title, forwarded) = if chinese { ("[聊天记录]", "[转发]") } else { ("[Chat history]", "[Forwarded]") };
     let mut text = title.to_owned();
     for entry in &transcript.entries {

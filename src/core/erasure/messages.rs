@@ -1,0 +1,132 @@
+//! Removes erased people from one message: their text, the copies of it, and their reactions.
+
+use std::sync::Arc;
+
+use super::{FORMER_USER, deletes_messages, former_user, is_erased};
+use crate::assistants::row::Source;
+use crate::chat::{Context, Ruled, earlier, extras, files, messages, reactions, settings, transcripts};
+use crate::command::React;
+use crate::event::Event;
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::rows::{self, Transcript};
+use crate::sites::{self, Read};
+use crate::view::{Direction, View, ViewExt as _};
+
+type Place = (ChannelId, u64);
+
+/// What to remove from a message.
+#[derive(Default, PartialEq)]
+struct Removal {
+    is_whole: bool,
+    /// What remains of its transcript.
+    transcript: Option<Transcript>,
+    /// Its edit history, where a site keeps the text of a transcript that another site has redacted.
+    versions: Vec<Key>,
+    reactions: Vec<(UserId, String)>,
+}
+
+/// The channel of a stream.
+pub(super) fn channel_of(view: &dyn View, stream: ChannelId) -> Read<ChannelId> {
+    Ok(view.row::<rows::Thread>(Key::Thread(stream))?.map_or(stream, |thread| ChannelId(thread.channel)))
+}
+
+/// A message that is not deleted, in a conversation that this site holds.
+fn live(view: &dyn View, (stream, seq): Place) -> Read<Option<Arc<rows::Message>>> {
+    let is_held = view.get(&Key::Channel(channel_of(view, stream)?))?.is_some();
+    Ok(view.row::<rows::Message>(Key::Message(stream, seq))?.filter(|row| is_held && row.deleted_ms == 0))
+}
+
+pub(super) fn needs_clearing(view: &dyn View, place: Place) -> Read<bool> {
+    live(view, place)?.map_or(Ok(false), |row| Ok(removal(view, place, &row)? != Removal::default()))
+}
+
+fn removal(view: &dyn View, place: Place, row: &rows::Message) -> Read<Removal> {
+    let (mut removal, transcript) = (Removal::default(), view.row::<Transcript>(Key::Transcript(place.0, place.1))?);
+    if let Some(old) = &transcript
+        && let Some(new) = redacted(view, old)?
+    {
+        removal.transcript = (new != **old).then_some(new);
+        removal.versions = earlier::of_message(view, row.id)?.iter().map(|(version, _)| Key::Earlier(row.id, *version)).collect();
+    }
+    if !super::may_change_shared(view)? {
+        return Ok(Removal { transcript: None, ..removal });
+    }
+    let extras = extras::of_message(view, place)?.unwrap_or_default();
+    let mut authors = Vec::from_iter(extras.forwarded.filter(|_| transcript.is_none()).map(|from| from.sender));
+    // A notice of an addition cannot be deleted.
+    authors.extend(view.get(&Key::Addition(place.0, place.1))?.is_none().then_some(row.sender));
+    for source in extras.automatic.iter().flat_map(|answer| &answer.sources) {
+        authors.extend(author_of(view, source)?);
+    }
+    for author in authors {
+        removal.is_whole |= deletes_messages(view, UserId(author))?;
+    }
+    if let Some(all) = view.row::<rows::Reactions>(Key::Reactions(place.0, place.1))? {
+        let range = Key::Reactor(row.id, UserId(0))..=Key::Reactor(row.id, UserId(u64::MAX));
+        for (key, own) in view.rows::<rows::Reactor>(range, Direction::Up, usize::MAX)? {
+            let user = UserId(key.rank() as u64);
+            if is_erased(view, user)? {
+                removal.reactions.extend(reactions::chosen(&all, &own).into_iter().map(|emoji| (user, emoji)));
+            }
+        }
+    }
+    Ok(removal)
+}
+
+/// Who sent a source of an assistant's answer.
+fn author_of(view: &dyn View, source: &Source) -> Read<Option<u64>> {
+    let stream = ChannelId(source.stream);
+    let seq = sites::find_message(view, stream, source.id)?.unwrap_or(source.seq);
+    Ok(view.row::<rows::Message>(Key::Message(stream, seq))?.filter(|row| row.id == source.id).map(|row| row.sender))
+}
+
+/// `None` if no erased person is in it.
+fn redacted(view: &dyn View, old: &Transcript) -> Read<Option<Transcript>> {
+    let (mut new, mut has_erased) = (old.clone(), false);
+    for entry in &mut new.entries {
+        let Some(order) = super::of(view, UserId(entry.sender))? else { continue };
+        has_erased = true;
+        if !FORMER_USER.contains(&entry.sender_name.as_str()) {
+            former_user(view)?.clone_into(&mut entry.sender_name);
+        }
+        if order.delete_messages {
+            (entry.body, entry.files) = Default::default();
+        }
+    }
+    Ok(has_erased.then_some(new))
+}
+
+pub(super) fn clear(ctx: &mut Context<'_>, place: Place) -> Ruled<()> {
+    let Some(row) = live(&ctx.changes, place)? else { return Ok(()) };
+    let removal = removal(&ctx.changes, place, &row)?;
+    if removal == Removal::default() {
+        return Ok(());
+    }
+    crate::retention::note_removal(ctx)?;
+    if removal.is_whole {
+        return messages::take_away(ctx, place, &row).map(drop);
+    }
+    let channel = channel_of(&ctx.changes, place.0)?;
+    for (user, emoji) in removal.reactions {
+        let command = React { channel: place.0.0, seq: place.1, emoji, back: true };
+        reactions::set(ctx, &command, row.id, user, channel, u32::BITS)?;
+    }
+    removal.versions.into_iter().try_for_each(|key| ctx.changes.delete(key))?;
+    removal.transcript.map_or(Ok(()), |transcript| replace_transcript(ctx, place, &row, transcript))
+}
+
+fn replace_transcript(ctx: &mut Context<'_>, place: Place, old: &rows::Message, transcript: Transcript) -> Ruled<()> {
+    let mut kept = ctx.changes.row::<rows::Files>(Key::Files(place.0, place.1))?.unwrap_or_default().files.clone();
+    kept.retain(|file| transcript.entries.iter().any(|entry| entry.files.contains(file)));
+    // The extra references keep the rows of contents that have yet to arrive from another site.
+    kept.iter().try_for_each(|file| files::refer(ctx, file))?;
+    files::detach(ctx, place, old)?;
+    files::attach_to(ctx, place, (UserId(old.sender), old.id), &kept)?;
+    kept.iter().try_for_each(|file| files::let_go(ctx, file))?;
+    let body = transcripts::plain_text(&transcript, settings::is_chinese(&ctx.changes)?);
+    transcripts::attach(ctx, place, Some(transcript))?;
+    let row = rows::Message { body, edits: old.edits + 1, edited_ms: ctx.now_ms, ..old.clone() };
+    ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &row)? });
+    Ok(ctx.changes.put(Key::Message(place.0, place.1), row)?)
+}
