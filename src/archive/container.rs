@@ -141,6 +141,9 @@ fn list_file(path: &Path, size: u64) -> Result<Vec<Entry>, ArchiveError> {
         return Ok(vec![Entry { name: BARE_NAME.to_owned(), size, content: Content::File(path.into()) }]);
     }
     let has = |offset: usize, signature| start.get(offset..).is_some_and(|rest| rest.starts_with(signature));
+    if start.starts_with(b"age-encryption.org/") {
+        return Err(ArchiveError::Unsupported("the file is encrypted; run `holdfast hold decrypt` first".into()));
+    }
     Err(match OTHER_PACKAGINGS.into_iter().find(|(offset, signature, _)| has(*offset, *signature)) {
         Some((_, _, name)) => ArchiveError::Unsupported(format!(
             "{name} files are not supported; unpack the file, then import the folder or a zip file of it"

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
@@ -182,6 +182,39 @@ pub struct Message {
     /// Present if an assistant or a rule wrote the message.
     #[serde(default, skip_serializing_if = "is_default")]
     pub automatic: Option<Automatic>,
+    /// Only in e-discovery: the presses of its buttons.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub presses: Vec<Press>,
+    /// Only in `preserved/<channel>.jsonl`: who removed this version, and when. The person `0` is the server.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub removed: Option<Mark>,
+}
+
+/// A press of a button.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Press {
+    /// The person's ID.
+    pub person: String,
+    /// When.
+    pub at_ms: u64,
+    /// The button's ID.
+    pub button: String,
+    /// The values of its form.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub values: BTreeMap<String, String>,
+}
+
+/// One line of `memberships.jsonl`, which only e-discovery writes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MembershipChange {
+    /// The channel's ID.
+    pub channel: String,
+    /// The person's ID.
+    pub person: String,
+    /// When.
+    pub at_ms: u64,
+    /// False if the person left or was removed.
+    pub joined: bool,
 }
 
 /// An earlier text of a message.

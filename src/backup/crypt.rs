@@ -279,7 +279,7 @@ impl<R: Read> Read for Encrypting<R> {
 ///
 /// # Errors
 /// [`CryptError::Wrong`] when none fits; [`CryptError::Damaged`].
-pub(crate) fn decrypt<R: Read>(source: R, identities: &[Identity]) -> Result<impl Read + use<R>, CryptError> {
+pub fn decrypt<R: Read>(source: R, identities: &[Identity]) -> Result<impl Read + use<R>, CryptError> {
     let failed = |error| match error {
         DecryptError::NoMatchingKeys | DecryptError::KeyDecryptionFailed => CryptError::Wrong,
         other => CryptError::Damaged(other.to_string()),

@@ -36,7 +36,13 @@ pub struct Provenance {
     pub created_ms: u64,
     /// The export has all changes up to this log index, and may have later ones.
     pub log_index: u64,
-    /// `own`, `public` or `everything`.
+    /// The log's chain hash at that index, in hex.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chain_hash: Option<String>,
+    /// Only in e-discovery: what was approved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<Request>,
+    /// `own`, `public`, `everything` or `discovery`.
     pub scope: String,
     /// Null for the server's command line.
     pub requested_by: Option<Party>,
@@ -48,7 +54,24 @@ pub struct Provenance {
     pub peers: Vec<Peer>,
 }
 
-/// The requester or the approver.
+/// The terms of an e-discovery export.
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+pub struct Request {
+    /// The people.
+    pub people: Vec<Party>,
+    /// The IDs of the channels.
+    pub channels: Vec<String>,
+    /// Only messages that were sent at or after this time.
+    pub from_ms: Option<u64>,
+    /// Only messages that were sent before this time.
+    pub until_ms: Option<u64>,
+    /// Only messages with one of these words, if there are any.
+    pub words: Vec<String>,
+    /// The `age` public key that it was encrypted to.
+    pub recipient: String,
+}
+
+/// A person that the manifest names.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Party {
     /// The person's ID.
@@ -89,6 +112,9 @@ pub struct Counts {
     pub channels: u64,
     /// Messages, including replies and deleted ones.
     pub messages: u64,
+    /// Only in e-discovery: preserved versions of messages.
+    #[serde(default, skip_serializing_if = "crate::model::is_default")]
+    pub preserved: u64,
     /// Distinct file contents.
     pub files: u64,
     /// Their total size.

@@ -6,7 +6,7 @@ mod signature;
 mod verify;
 mod writer;
 
-pub use manifest::{Approval, Counts, Manifest, Missing, Party, Peer, Provenance};
+pub use manifest::{Approval, Counts, Manifest, Missing, Party, Peer, Provenance, Request};
 pub use signature::SigningKey;
 pub use verify::{Verified, verify};
 pub use writer::Writer;

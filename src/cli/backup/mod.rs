@@ -329,7 +329,7 @@ fn pin(global: &Global, (args, pinned): (&PinArgs, bool), output: &Output) -> Re
     output.show(&answer, text)
 }
 
-fn keygen(args: &KeygenArgs, output: &Output) -> Result<(), CliError> {
+pub(super) fn keygen(args: &KeygenArgs, output: &Output) -> Result<(), CliError> {
     let identity = Identity::generate();
     let created = jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string();
     let public = identity.recipient().to_string();

@@ -1,6 +1,6 @@
 //! Clears the account of an erased person. Memberships stay, so a legal hold keeps covering the same conversations.
 
-use super::{former_user, is_erased_name, progress_of, scan_position, username};
+use super::{former_user, has_erased_name, progress_of, scan_position, username};
 use crate::assistants::{accounts, cases};
 use crate::chat::{Context, Ruled, channels, links, pictures, planned, reports, sessions};
 use crate::event::Event;
@@ -45,7 +45,7 @@ pub(super) fn clear(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
 
 /// Whether an account has nothing left that [`clear`] removes.
 pub(super) fn is_anonymous(row: &rows::User) -> bool {
-    is_erased_name(&row.username)
+    has_erased_name(row)
         && super::FORMER_USER.contains(&row.display_name.as_str())
         && row.disabled
         && row.role() <= Role::Member

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{FORMER_USER, deletes_messages, former_user, is_erased};
 use crate::assistants::row::Source;
-use crate::chat::{Context, Ruled, earlier, extras, files, messages, reactions, settings, transcripts};
+use crate::chat::{Context, Ruled, earlier, extras, files, messages, groups, reactions, senders, settings, transcripts};
 use crate::command::React;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
@@ -21,7 +21,9 @@ struct Removal {
     is_whole: bool,
     /// What remains of its transcript.
     transcript: Option<Transcript>,
-    /// Its edit history, where a site keeps the text of a transcript that another site has redacted.
+    /// The new names in a notice of an addition.
+    added: Option<Vec<String>>,
+    /// Its edit history, where a site keeps the text that another site has redacted.
     versions: Vec<Key>,
     reactions: Vec<(UserId, String)>,
 }
@@ -43,19 +45,27 @@ pub(super) fn needs_clearing(view: &dyn View, place: Place) -> Read<bool> {
 
 fn removal(view: &dyn View, place: Place, row: &rows::Message) -> Read<Removal> {
     let (mut removal, transcript) = (Removal::default(), view.row::<Transcript>(Key::Transcript(place.0, place.1))?);
-    if let Some(old) = &transcript
-        && let Some(new) = redacted(view, old)?
-    {
-        removal.transcript = (new != **old).then_some(new);
+    let addition = view.row::<rows::Addition>(Key::Addition(place.0, place.1))?;
+    let redacted = transcript.as_ref().map(|old| redacted(view, old)).transpose()?.flatten();
+    let (mut names, mut erased_names) = (Vec::new(), 0);
+    for user in addition.iter().flat_map(|row| &row.people).copied().map(UserId) {
+        let is_former = is_erased(view, user)?;
+        names.push(if is_former { former_user(view)?.to_owned() } else { senders::name(view, user)? });
+        erased_names += usize::from(is_former);
+    }
+    if redacted.is_some() || erased_names > 0 {
         removal.versions = earlier::of_message(view, row.id)?.iter().map(|(version, _)| Key::Earlier(row.id, *version)).collect();
     }
     if !super::may_change_shared(view)? {
-        return Ok(Removal { transcript: None, ..removal });
+        return Ok(removal);
     }
+    removal.transcript = redacted.filter(|new| transcript.as_deref() != Some(new));
+    let replaced_names: usize = FORMER_USER.iter().map(|name| row.body.matches(name).count()).sum();
+    removal.added = (replaced_names < erased_names).then_some(names);
     let extras = extras::of_message(view, place)?.unwrap_or_default();
     let mut authors = Vec::from_iter(extras.forwarded.filter(|_| transcript.is_none()).map(|from| from.sender));
     // A notice of an addition cannot be deleted.
-    authors.extend(view.get(&Key::Addition(place.0, place.1))?.is_none().then_some(row.sender));
+    authors.extend(addition.is_none().then_some(row.sender));
     for source in extras.automatic.iter().flat_map(|answer| &answer.sources) {
         authors.extend(author_of(view, source)?);
     }
@@ -113,6 +123,10 @@ pub(super) fn clear(ctx: &mut Context<'_>, place: Place) -> Ruled<()> {
         reactions::set(ctx, &command, row.id, user, channel, u32::BITS)?;
     }
     removal.versions.into_iter().try_for_each(|key| ctx.changes.delete(key))?;
+    if let Some(names) = removal.added {
+        let body = groups::additions::notice_text(&names, settings::is_chinese(&ctx.changes)?);
+        return replace_text(ctx, place, &row, body);
+    }
     removal.transcript.map_or(Ok(()), |transcript| replace_transcript(ctx, place, &row, transcript))
 }
 
@@ -126,6 +140,11 @@ fn replace_transcript(ctx: &mut Context<'_>, place: Place, old: &rows::Message, 
     kept.iter().try_for_each(|file| files::let_go(ctx, file))?;
     let body = transcripts::plain_text(&transcript, settings::is_chinese(&ctx.changes)?);
     transcripts::attach(ctx, place, Some(transcript))?;
+    replace_text(ctx, place, old, body)
+}
+
+/// Unlike an edit, it keeps no history.
+fn replace_text(ctx: &mut Context<'_>, place: Place, old: &rows::Message, body: String) -> Ruled<()> {
     let row = rows::Message { body, edits: old.edits + 1, edited_ms: ctx.now_ms, ..old.clone() };
     ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &row)? });
     Ok(ctx.changes.put(Key::Message(place.0, place.1), row)?)

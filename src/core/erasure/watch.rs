@@ -2,7 +2,7 @@
 //! late message, leaves a task for the job.
 
 use super::progress::FormerIdentity;
-use super::{account, is_erased, is_erased_name, messages, progress_of};
+use super::{account, is_erased, has_erased_name, messages, progress_of};
 use crate::chat::{Context, Ruled};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
@@ -57,8 +57,8 @@ pub(crate) fn watch(ctx: &mut Context<'_>, command: &Command) -> Read<()> {
 /// Another site's new name for the account can arrive before its order does.
 fn save_names(ctx: &mut Context<'_>) -> Read<()> {
     let renamed = |write: &Write| match (&write.before, &write.after) {
-        (Some(Value::User(old)), Some(Value::User(new))) if is_erased_name(&new.username) => {
-            (!is_erased_name(&old.username)).then(|| old.clone())
+        (Some(Value::User(old)), Some(Value::User(new))) if has_erased_name(new) => {
+            (!has_erased_name(old)).then(|| old.clone())
         }
         _ => None,
     };
@@ -101,6 +101,7 @@ fn tasks(ctx: &Context<'_>) -> Read<Vec<(u64, u64)>> {
 }
 
 fn is_affected(ctx: &Context<'_>, (stream, seq): (ChannelId, u64), sender: u64) -> Read<bool> {
+    let has_more = ctx.changes.get(&Key::Extras(stream, seq))?.or(ctx.changes.get(&Key::Addition(stream, seq))?).is_some();
     Ok(is_erased(&ctx.changes, UserId(sender))?
-        || ctx.changes.get(&Key::Extras(stream, seq))?.is_some() && messages::needs_clearing(&ctx.changes, (stream, seq))?)
+        || has_more && messages::needs_clearing(&ctx.changes, (stream, seq))?)
 }

@@ -18,7 +18,7 @@ const SEALED_LIFE: u64 = 2;
 /// Seals the account of a write if it is erased, and sets its rows from the cells.
 pub(super) fn seal(ledger: &mut Ledger<'_, '_>, write: &Write) -> Ruled<()> {
     let Some(Value::User(row)) = &write.after else { return Ok(()) };
-    if !erasure::is_erased_name(&row.username) || ledger.site.is_branch(ledger.site.number) {
+    if !erasure::has_erased_name(row) || ledger.site.is_branch(ledger.site.number) {
         return Ok(());
     }
     let mut values = fields::of(ledger.view(), Key::User(UserId(row.id)))?;

@@ -17,6 +17,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(management::update, management::revoke))
         .routes(routes!(management::renew_key))
         .routes(routes!(backend::put_user, backend::disable_user))
+        .routes(routes!(backend::erase_user))
         .routes(routes!(backend::put_channel))
         .routes(routes!(backend::add_member, backend::remove_member))
         .routes(routes!(backend::list_sites))

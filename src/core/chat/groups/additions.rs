@@ -55,13 +55,17 @@ pub(crate) fn add(ctx: &mut Context<'_>, command: &AddToGroup) -> Ruled<Reply> {
         channels::join(ctx, Joining { channel: &new, user: UserId(*user), role: MemberRole::Member })?;
     }
     set_people(ctx, &row, own, new.clone())?;
-    let body = if settings::is_chinese(&ctx.changes)? {
+    let body = notice_text(&names, settings::is_chinese(&ctx.changes)?);
+    post_notice(ctx, id, body, rows::Addition { people: added })?;
+    Ok(Reply::Entry { entry: entry_for(&ctx.changes, &new, own)?, created: false })
+}
+
+pub(crate) fn notice_text(names: &[String], is_chinese: bool) -> String {
+    if is_chinese {
         format!("[已将 {} 加入对话]", names.join("、"))
     } else {
         format!("[Added {} to the conversation]", names.join(", "))
-    };
-    post_notice(ctx, id, body, rows::Addition { people: added })?;
-    Ok(Reply::Entry { entry: entry_for(&ctx.changes, &new, own)?, created: false })
+    }
 }
 
 /// Appends the notice to the group. `body` is for notifications and for clients that do not know additions.

@@ -71,7 +71,7 @@ pub(crate) fn note_certificate(ctx: &mut Context<'_>, command: &NoteCertificate)
 }
 
 /// Whether the organisation's language is Chinese: the language of the few message texts that the rules write.
-pub(crate) fn is_chinese(view: &impl View) -> Ruled<bool> {
+pub(crate) fn is_chinese(view: &(impl View + ?Sized)) -> crate::sites::Read<bool> {
     Ok(view.row::<rows::Settings>(Key::Settings)?.is_some_and(|row| row.default_locale.starts_with("zh")))
 }
 
