@@ -185,9 +185,23 @@ pub struct Message {
     /// Only in e-discovery: the presses of its buttons.
     #[serde(default, skip_serializing_if = "is_default")]
     pub presses: Vec<Press>,
-    /// Only in `preserved/<channel>.jsonl`: who removed this version, and when. The person `0` is the server.
+    /// Only in `preserved/<channel>.jsonl`.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub removed: Option<Mark>,
+    pub removed: Option<Box<Removed>>,
+}
+
+/// How preserved evidence left the chat.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Removed {
+    /// `version` of the message, or the `vote`, `press` or `reaction` that the record's sender made on it.
+    pub kind: String,
+    /// `edited`, `deleted` or `expired`.
+    pub cause: String,
+    /// The ID of the person who removed it. Absent for the server.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub by: String,
+    /// When it was removed at the exporting site.
+    pub at_ms: u64,
 }
 
 /// A press of a button.

@@ -3,7 +3,6 @@
 pub mod export;
 pub mod import;
 pub mod limits;
-mod paging;
 
 /// Names an organisation in its exports. Only the time of the setup is shared by all sites, and survives a restore and `site init`.
 fn source_id(settings: &holdfast_core::rows::Settings) -> String {

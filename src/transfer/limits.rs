@@ -14,8 +14,8 @@ pub const EXPORT_SPARE_BYTES: u64 = 128 << 20;
 pub const EXPORT_SYNC_BYTES: u64 = 4 << 20;
 /// Bytes that are copied or downloaded at once; less than a response between nodes may have.
 pub const EXPORT_PIECE_BYTES: usize = 1 << 20;
-/// Rows per scan. A page of the longest messages takes a few megabytes.
-pub const EXPORT_PAGE_ROWS: usize = 256;
+/// Bytes after which an HTML page of an e-discovery export ends. A page is built in memory, and must open quickly.
+pub const DISCOVERY_PAGE_BYTES: usize = 512 << 10;
 /// The scheduling priority of an export, the same as that of a backup.
 pub const EXPORT_NICE: i32 = 10;
 /// Attempts, one per second, to log the end of an export: enough for a cluster to elect a leader.

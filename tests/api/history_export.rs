@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use std::io::Write as _;
 
 use futures_util::{StreamExt as _, stream};
+use holdfast::limits::PAGE_CHUNK_ROWS;
 use holdfast::ops::durable_file::mode_of;
-use holdfast_transfer::limits::{EXPORT_OWN_PER_DAY_MAX, EXPORT_PAGE_ROWS, EXPORT_SYNC_BYTES};
+use holdfast_transfer::limits::{EXPORT_OWN_PER_DAY_MAX, EXPORT_SYNC_BYTES};
 use serde_json::json;
 
 use crate::support::exports::Export;
@@ -104,7 +105,7 @@ async fn the_command_writes_a_private_file_reports_losses_and_keeps_its_key() {
     let (channel, large) = (owner.channel("private", &[]).await, vec![0; EXPORT_SYNC_BYTES as usize + 1]);
     let damaged = send_file(&owner, &channel, "damaged.bin", b"\0intact").await;
     send_file(&owner, &channel, "large.bin", &large).await;
-    stream::iter(0..EXPORT_PAGE_ROWS).for_each_concurrent(8, async |_| drop(owner.say(&channel, "more").await)).await;
+    stream::iter(0..PAGE_CHUNK_ROWS).for_each_concurrent(8, async |_| drop(owner.say(&channel, "more").await)).await;
     std::fs::write(stored_at(server.data(), &damaged), b"\0broken").unwrap();
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("history.zip");
@@ -113,7 +114,7 @@ async fn the_command_writes_a_private_file_reports_losses_and_keeps_its_key() {
     assert_eq!(mode_of(&path).unwrap(), 0o600);
     let export = Export::read(&std::fs::read(&path).unwrap());
     let messages = export.messages(&channel);
-    assert_eq!(messages.len(), EXPORT_PAGE_ROWS + 2);
+    assert_eq!(messages.len(), PAGE_CHUNK_ROWS + 2);
     assert!(export.parts[messages[1]["files"][0]["path"].as_str().unwrap()] == large);
     // In a cluster, another node supplies the file.
     let is_lost = !server.is_follower();

@@ -15,9 +15,10 @@ pub(super) fn clear(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
     let Some(order) = super::of(&ctx.changes, user)? else { return Ok(()) };
     let mut progress = progress_of(&ctx.changes, user)?;
     let is_first = progress.round == 0;
-    if is_first || order.delete_messages && !progress.deletes_messages {
+    if !progress.has_started(&order) {
         let mut scan = scan_position(&ctx.changes)?;
-        scan.wanted = scan.rounds + 1 + u64::from(!scan.after.is_empty());
+        // A round that is due may have read rows already, even if it has not logged them yet.
+        scan.wanted = scan.rounds + 1 + u64::from(scan.rounds < scan.wanted);
         (progress.round, progress.deletes_messages, progress.finished_ms) = (scan.wanted, order.delete_messages, 0);
         ctx.changes.put(Key::ErasureScan, scan)?;
         ctx.changes.put(Key::ErasureProgress(user), progress)?;
@@ -112,7 +113,7 @@ pub(super) fn remove_conflicts(ctx: &mut Context<'_>, user: UserId, with_message
         let is_text = row.kind() == rows::ConflictKind::Message && row.actor == user.0;
         // Preservation does not copy conflicts, so a text stays here while it may be evidence.
         if row.subject == user.0
-            || is_text && with_messages && !super::evidence::covers(&ctx.changes, user, &[row.channel], ctx.now_ms)?
+            || is_text && with_messages && !super::evidence::retained(&ctx.changes, user, &[row.channel], ctx.now_ms)?.is_any()
         {
             ctx.changes.delete(key)?;
             super::remove_row(ctx, Key::OpenConflict(row.id))?;

@@ -9,6 +9,7 @@ use crate::command::React;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
+use crate::retention::floor::channel_of;
 use crate::rows::{self, Transcript};
 use crate::sites::{self, Read};
 use crate::view::{Direction, View, ViewExt as _};
@@ -26,11 +27,6 @@ struct Removal {
     /// Its edit history, where a site keeps the text that another site has redacted.
     versions: Vec<Key>,
     reactions: Vec<(UserId, String)>,
-}
-
-/// The channel of a stream.
-pub(super) fn channel_of(view: &dyn View, stream: ChannelId) -> Read<ChannelId> {
-    Ok(view.row::<rows::Thread>(Key::Thread(stream))?.map_or(stream, |thread| ChannelId(thread.channel)))
 }
 
 /// A message that is not deleted, in a conversation that this site holds.

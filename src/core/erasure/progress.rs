@@ -19,6 +19,22 @@ pub struct ErasureProgress {
     pub identity: Option<FormerIdentity>,
 }
 
+impl ErasureProgress {
+    /// Whether it is about this order. A second order can add the messages.
+    #[must_use]
+    pub const fn has_started(&self, order: &super::row::Erased) -> bool {
+        self.round > 0 && (self.deletes_messages || !order.delete_messages)
+    }
+
+    /// Returns whether that changed it.
+    pub(super) fn add_channel(&mut self, channel: u64) -> bool {
+        let Some(FormerIdentity { channels, .. }) = &mut self.identity else { return false };
+        let Err(at) = channels.binary_search(&channel) else { return false };
+        channels.insert(at, channel);
+        true
+    }
+}
+
 /// Who an erased person was.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct FormerIdentity {

@@ -8,28 +8,22 @@ use holdfast_core::chat::head;
 use holdfast_core::compliance::commands::ExportScope;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 
 use super::exporter::{Exporter};
-use crate::paging::visit_rows;
 
 impl Exporter<'_> {
     /// Writes each channel's messages, then `channels.jsonl`.
     pub(super) fn write_channels(&mut self) -> Result<(), ApiError> {
         let mut selected = Vec::new();
-        visit_rows(
-            self.view,
-            |id| Key::Channel(ChannelId(id)),
-            0..=u64::MAX,
-            |id, row| {
-                if self.is_selected(row)? {
-                    selected.push((ChannelId(id), head(self.view, ChannelId(id))?.last_seq));
-                }
-                Ok(true)
-            },
-        )?;
-        self.job.status.lock().total = selected.iter().map(|(_, last_seq)| last_seq).sum();
+        for found in scan::by_id::<rows::Channel>(self.view, |id| Key::Channel(ChannelId(id))) {
+            let (id, row) = found?;
+            if self.is_selected(&row)? {
+                selected.push((ChannelId(id), self.plan_channel(ChannelId(id))?));
+            }
+        }
         let mut written = Vec::new();
         for (id, last_seq) in selected {
             // Access may have ended since the start.
@@ -44,8 +38,19 @@ impl Exporter<'_> {
                 written.push(row);
             }
         }
-        for row in written {
-            let record = self.channel_record(&row)?;
+        self.write_channel_list(&written)
+    }
+
+    /// Adds a channel's messages to the job's total, and returns its last `seq`.
+    pub(super) fn plan_channel(&self, id: ChannelId) -> Result<u64, ApiError> {
+        let (first_seq, last_seq) = (floor::first_seq(self.view, id)?, head(self.view, id)?.last_seq);
+        self.job.status.lock().total += (last_seq + 1).saturating_sub(first_seq);
+        Ok(last_seq)
+    }
+
+    pub(super) fn write_channel_list(&mut self, channels: &[std::sync::Arc<rows::Channel>]) -> Result<(), ApiError> {
+        for row in channels {
+            let record = self.channel_record(row)?;
             self.output.add_record(&record)?;
             self.counts.channels += 1;
         }
@@ -88,15 +93,10 @@ impl Exporter<'_> {
 
     fn members(&mut self, channel: ChannelId) -> Result<Vec<Member>, ApiError> {
         let mut members = Vec::new();
-        visit_rows(
-            self.view,
-            |user| Key::Member(channel, UserId(user)),
-            0..=u64::MAX,
-            |user, row: &rows::Member| {
-                members.push(Member { person: self.refer_to(user), manager: row.role() == rows::MemberRole::Manager });
-                Ok(true)
-            },
-        )?;
+        for found in scan::by_id::<rows::Member>(self.view, |user| Key::Member(channel, UserId(user))) {
+            let (user, row) = found?;
+            members.push(Member { person: self.refer_to(user), manager: row.role() == rows::MemberRole::Manager });
+        }
         Ok(members)
     }
 }

@@ -31,7 +31,12 @@ impl Exporter<'_> {
         row: &rows::Message,
         reply: Option<Reply>,
     ) -> Result<(), ApiError> {
-        if !self.includes(row.sender) {
+        let is_wanted = match &mut self.discovery {
+            _ if row.is_stub() => false,
+            Some(discovery) => discovery.selection.includes_live(self.view, place, row)?,
+            None => !self.floor.has_expired(row.id, row.created_ms) && self.includes(row.sender),
+        };
+        if !is_wanted {
             return Ok(());
         }
         let copy = reply.and_then(|reply| reply.copy);
@@ -45,7 +50,7 @@ impl Exporter<'_> {
             ..Message::default()
         };
         if row.deleted_ms == 0 {
-            self.add_content(&mut record, place, row)?;
+            self.add_content(&mut record, place, row, MessageContent::read(self.view, place, row)?)?;
             if let Some(copy) = copy
                 && let Some(row) = self.view.row::<rows::Message>(Key::Message(copy.0, copy.1))?
             {
@@ -53,11 +58,10 @@ impl Exporter<'_> {
             }
         }
         self.counts.messages += 1;
-        self.output.add_record(&record)
+        if self.discovery.is_some() { self.write_evidence(record, row) } else { self.output.add_record(&record) }
     }
 
-    fn add_content(&mut self, record: &mut Message, place: Place, row: &rows::Message) -> Result<(), ApiError> {
-        let content = MessageContent::read(self.view, place, row)?;
+    pub(super) fn add_content(&mut self, record: &mut Message, place: Place, row: &rows::Message, content: MessageContent) -> Result<(), ApiError> {
         self.add_marks(record, &content);
         let MessageContent {
             files,
@@ -81,7 +85,9 @@ impl Exporter<'_> {
         let Some(rows::Extras { quote, forwarded, calls, receipt, confirmed: _, data, automatic }) = extras else {
             return Ok(());
         };
-        if quote > 0 {
+        if holdfast_core::retention::floor::is_expired_reference(quote) {
+            record.quote = Some(quote.to_string());
+        } else if quote > 0 {
             let (stream, seq) = copies::original(self.view, (place.0, quote))?.unwrap_or((place.0, quote));
             record.quote = self.view.row::<rows::Message>(Key::Message(stream, seq))?.map(|row| row.id.to_string());
         }

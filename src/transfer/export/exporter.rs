@@ -11,11 +11,13 @@ use holdfast_base::blobs::{BlobError, BlobHash};
 use holdfast_base::ops::disk::DiskWatch;
 use holdfast_core::compliance::commands::ExportScope;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::row::Floor;
 use holdfast_core::rows;
 use holdfast_core::sites::{self, zones};
 use holdfast_core::view::{View, ViewExt as _};
 use serde::Serialize;
 
+use super::discovery::Discovery;
 use super::job::Job;
 use super::output::{Output, io_error, unnamed_file};
 use super::{ExportResult, provenance, signing_key};
@@ -31,35 +33,47 @@ pub(super) struct Exporter<'a> {
     pub(super) counts: Counts,
     /// The people and integrations that the records refer to.
     pub(super) people: BTreeSet<u64>,
-    missing: Missing,
+    pub(super) missing: Missing,
+    /// The floor of the current channel.
+    pub(super) floor: Arc<Floor>,
+    pub(super) discovery: Option<Discovery<'a>>,
 }
 
 pub(super) fn write(app: &App, job: &Job, disk: &DiskWatch) -> Result<(File, ExportResult), ApiError> {
     let (view, scope): (&dyn View, _) = (app.node.projection(), job.status().scope);
     let key = signing_key(view)?.ok_or_else(|| ApiError::internal("the export key is missing"))?;
     let provenance = provenance::describe(app, job)?;
-    let (archive, spool) = (unnamed_file(disk.path())?, unnamed_file(disk.path())?);
-    let output = Output::new(job, disk, &archive, &spool)?;
+    let recipient = provenance.request.as_ref().map(|request| request.recipient.parse()).transpose();
+    let (archive, recipient) = (unnamed_file(disk.path())?, recipient.map_err(ApiError::internal)?);
+    let output = Output::new(job, disk, &archive, recipient.as_ref())?;
+    let mut discovery = None;
     let (mut author, mut missing, mut file_bytes) = (None, Missing::default(), 0);
     match scope {
         ExportScope::Own => author = Some(view.row(Key::User(job.caller.user()))?.ok_or_else(ApiError::forbidden)?),
         ExportScope::Public => {}
         ExportScope::Everything => {
             file_bytes = view.row::<rows::FileUsage>(Key::FileUsage(0))?.map_or(0, |usage| usage.bytes);
-            if let Some(site) = sites::own(view)? {
-                missing.channels = zones::conversations_elsewhere(view, &site)?.iter().map(u64::to_string).collect();
-            }
         }
+        ExportScope::Discovery => discovery = Some(Discovery::new(view, job.status().note().approval)?),
+    }
+    if let Some(site) = sites::own(view)?.filter(|_| matches!(scope, ExportScope::Everything | ExportScope::Discovery)) {
+        let is_wanted = |id: &&u64| discovery.as_ref().is_none_or(|discovery| discovery.selection.may_include(**id));
+        missing.channels = zones::conversations_elsewhere(view, &site)?.iter().filter(is_wanted).map(u64::to_string).collect();
     }
     output.require_space(file_bytes)?;
-    let mut exporter =
-        Exporter { app, view, job, scope, author, output, counts: Counts::default(), people: BTreeSet::new(), missing };
-    exporter.write_channels()?;
-    exporter.write_people()?;
+    let (counts, people, floor) = Default::default();
+    let mut exporter = Exporter { app, view, job, scope, author, output, counts, people, missing, floor, discovery };
+    if scope == ExportScope::Discovery {
+        exporter.write_discovery(&provenance)?;
+    } else {
+        exporter.write_channels()?;
+        exporter.write_people()?;
+    }
+    let extension = if recipient.is_some() { "zip.age" } else { "zip" };
     let Exporter { output, counts, missing, .. } = exporter;
     let started = jiff::Timestamp::from_millisecond(provenance.created_ms as i64).map_err(ApiError::internal)?;
     let result = ExportResult {
-        file_name: format!("holdfast-{}-{}.zip", provenance.scope, started.strftime("%Y%m%dT%H%MZ")),
+        file_name: format!("holdfast-{}-{}.{extension}", provenance.scope, started.strftime("%Y%m%dT%H%MZ")),
         counts,
         missing_files: missing.files.len() as u64,
         missing_channels: missing.channels.len() as u64,

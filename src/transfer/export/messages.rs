@@ -4,17 +4,20 @@
 //! position of its copy.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use holdfast_api::ApiError;
 use holdfast_core::chat::{copies, head};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows;
-use holdfast_core::view::ViewExt as _;
+use holdfast_core::sites::Read;
+use holdfast_core::view::{View, ViewExt as _};
 
 use super::content::Reply;
 use super::exporter::{Exporter};
-use crate::paging::visit_rows;
 
 /// The replies of a thread that have yet to be written.
 #[derive(Clone, Copy)]
@@ -27,15 +30,14 @@ struct Remainder {
 impl Exporter<'_> {
     pub(super) fn write_messages(&mut self, channel: ChannelId, last_seq: u64) -> Result<(), ApiError> {
         let mut waiting: BTreeMap<ChannelId, Remainder> = BTreeMap::new();
-        visit_rows(
-            self.view,
-            |seq| Key::Message(channel, seq),
-            1..=last_seq,
-            |seq, row: &rows::Message| {
+        self.floor = floor::of(self.view, channel)?;
+        let (done, first_seq) = (self.job.status().done, floor::first_seq(self.view, channel)?);
+        for found in stream_rows(self.view, channel, 1..=last_seq) {
+            let (seq, row) = found?;
                 self.job.check_cancelled()?;
                 let original = copies::original(self.view, (channel, seq))?;
                 if original.is_none() {
-                    self.write_message((channel, seq), row, None)?;
+                    self.write_message((channel, seq), &row, None)?;
                 }
                 let resumed = original.and_then(|(thread, _)| waiting.remove(&thread));
                 let own_thread =
@@ -47,10 +49,8 @@ impl Exporter<'_> {
                 for remainder in resumed.into_iter().chain(started) {
                     waiting.extend(self.write_replies(remainder, seq)?.map(|rest| (rest.thread, rest)));
                 }
-                self.job.status.lock().done += 1;
-                Ok(true)
-            },
-        )?;
+                self.job.status.lock().done = done + (seq + 1).saturating_sub(first_seq);
+}
         // Their copies were sent after the export started.
         waiting.into_values().try_for_each(|remainder| self.write_replies(remainder, u64::MAX).map(drop))
     }
@@ -67,21 +67,20 @@ impl Exporter<'_> {
 
     /// Writes replies up to the first whose copy comes after `channel_seq`, and returns the rest.
     fn write_replies(&mut self, remainder: Remainder, channel_seq: u64) -> Result<Option<Remainder>, ApiError> {
-        let (Remainder { thread, root, next_seq }, mut rest) = (remainder, None);
-        let range = next_seq..=head(self.view, thread)?.last_seq;
-        visit_rows(
-            self.view,
-            |seq| Key::Message(thread, seq),
-            range,
-            |seq, row| {
-                let copy = copies::copy(self.view, (thread, seq))?;
-                if copy.is_some_and(|(_, copy_seq)| copy_seq > channel_seq) {
-                    rest = Some(Remainder { next_seq: seq, ..remainder });
-                    return Ok(false);
-                }
-                self.write_message((thread, seq), row, Some(Reply { root, copy })).map(|()| true)
-            },
-        )?;
-        Ok(rest)
+        let Remainder { thread, root, next_seq } = remainder;
+        for found in stream_rows(self.view, thread, next_seq..=head(self.view, thread)?.last_seq) {
+            let (seq, row) = found?;
+            let copy = copies::copy(self.view, (thread, seq))?;
+            if copy.is_some_and(|(_, copy_seq)| copy_seq > channel_seq) {
+                return Ok(Some(Remainder { next_seq: seq, ..remainder }));
+            }
+            self.write_message((thread, seq), &row, Some(Reply { root, copy }))?;
+        }
+        Ok(None)
     }
+}
+
+fn stream_rows(view: &dyn View, stream: ChannelId, seqs: RangeInclusive<u64>) -> impl Iterator<Item = Read<(u64, Arc<rows::Message>)>> {
+    let keys = (!seqs.is_empty()).then(|| Key::Message(stream, *seqs.start())..=Key::Message(stream, *seqs.end()));
+    keys.into_iter().flat_map(move |keys| scan::rows(view, keys)).map(|found| found.map(|(key, row)| (key.rank() as u64, row)))
 }

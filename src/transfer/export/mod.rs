@@ -5,6 +5,7 @@
 
 mod channels;
 mod content;
+mod discovery;
 mod exporter;
 mod job;
 mod messages;
@@ -13,6 +14,7 @@ mod output;
 mod people;
 mod provenance;
 mod service;
+mod spool;
 
 pub use job::{ExportJob, ExportResult, ExportState};
 pub use nodes::NodeRequest;

@@ -47,6 +47,7 @@ pub(super) fn unnamed_file(dir: &Path) -> Result<File, ApiError> {
 #[derive(Clone, Copy)]
 pub(super) enum Lane {
     Records,
+    Preserved,
     Table,
 }
 
@@ -56,7 +57,7 @@ pub(super) struct Output<'a> {
     disk: &'a DiskWatch,
     archive: &'a File,
     /// For each lane: its file, and the part in it.
-    spools: [(File, Option<Spool>); 2],
+    spools: [(File, Option<Spool>); 3],
     is_encrypted: bool,
     unsynced_bytes: u64,
 }
@@ -69,7 +70,7 @@ impl<'a> Output<'a> {
             Some(recipient) => Writer::encrypted(encrypt(file, recipient).map_err(io_error)?),
             None => Writer::new(file),
         };
-        let spools = [(unnamed_file(disk.path())?, None), (unnamed_file(disk.path())?, None)];
+        let spools = [unnamed_file(disk.path())?, unnamed_file(disk.path())?, unnamed_file(disk.path())?].map(|file| (file, None));
         Ok(Self { writer, job, disk, archive, spools, is_encrypted: recipient.is_some(), unsynced_bytes: 0 })
     }
 
@@ -84,9 +85,13 @@ impl<'a> Output<'a> {
 
     /// Adds a line to the part that [`Self::end_records`] will name.
     pub(super) fn add_record(&mut self, record: &impl Serialize) -> Result<(), ApiError> {
+        self.add_line(Lane::Records, record)
+    }
+
+    pub(super) fn add_line(&mut self, lane: Lane, record: &impl Serialize) -> Result<(), ApiError> {
         let mut line = serde_json::to_vec(record).map_err(ApiError::internal)?;
         line.push(b'\n');
-        self.append(Lane::Records, &line)
+        self.append(lane, &line)
     }
 
     pub(super) fn end_records(&mut self, name: &str) -> Result<(), ApiError> {

@@ -7,14 +7,15 @@ use holdfast_archive::model::{Person, PersonKind};
 use holdfast_archive::native::PEOPLE;
 use holdfast_core::access::Circle;
 use holdfast_core::chat::{cards, links, notices, senders};
+use holdfast_core::erasure;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::scan;
 use holdfast_core::rows::{self, CardField, Role};
 use holdfast_core::sites::{self, zones};
 use holdfast_core::view::{View, ViewError, ViewExt as _};
 
 use super::exporter::{Exporter, api_name};
-use crate::paging::visit_rows;
 
 impl Exporter<'_> {
     /// Comes last, when all references are known.
@@ -23,22 +24,19 @@ impl Exporter<'_> {
         let circle = if let Some(author) = &self.author {
             people.insert(author.id);
             Circle::of(self.view, author)?
+        } else if self.discovery.is_some() {
+            Circle::All
         } else {
-            visit_rows(
-                self.view,
-                |id| Key::User(UserId(id)),
-                0..=u64::MAX,
-                |id, _: &rows::User| {
-                    people.insert(id);
-                    Ok(true)
-                },
-            )?;
+            for found in scan::by_id::<rows::User>(self.view, |id| Key::User(UserId(id))) {
+                people.insert(found?.0);
+            }
             Circle::All
         };
         for id in people.into_iter().map(UserId) {
             let unknown =
                 Person { id: id.to_string(), username: format!("user-{id}"), disabled: true, ..Person::default() };
-            let person = match self.view.row::<rows::User>(Key::User(id))? {
+            let account = if self.discovery.is_some() { erasure::identified(self.view, id)? } else { self.view.row(Key::User(id))? };
+            let person = match account {
                 _ if !circle.has(id) => unknown,
                 Some(user) => self.person_record(&user)?,
                 None => {

@@ -1,15 +1,15 @@
 //! What the manifest says about an export's origin, and the key that signs it.
 
 use holdfast_api::{ApiError, App};
-use holdfast_archive::native::{Approval, Party, Peer, Provenance, SigningKey};
+use holdfast_archive::native::{Approval, Party, Peer, Provenance, Request, SigningKey};
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::datadir::PROGRAM_VERSION;
 use holdfast_core::compliance::commands::ExportScope;
-use holdfast_core::compliance::{approvals, exports};
+use holdfast_core::compliance::{approvals, discovery, exports};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
-use holdfast_core::{rows, sites};
+use holdfast_core::{erasure, rows, sites};
 
 use super::exporter::api_name;
 use super::job::Job;
@@ -33,6 +33,11 @@ pub(super) fn describe(app: &App, job: &Job) -> Result<Provenance, ApiError> {
         approval: (note.approval != 0).then(|| approval(view, note.approval)).transpose()?,
         ..Provenance::default()
     };
+    if note.scope() == ExportScope::Discovery {
+        let chain = app.node.log().chain_hash_at(provenance.log_index).map_err(ApiError::internal)?;
+        provenance.chain_hash = Some(data_encoding::HEXLOWER.encode(&chain));
+        provenance.request = Some(request(view, note.approval)?);
+    }
     let Some(own) = sites::own(view)? else { return Ok(provenance) };
     for site in sites::all(view)? {
         if site.number == own.number {
@@ -45,7 +50,7 @@ pub(super) fn describe(app: &App, job: &Job) -> Result<Provenance, ApiError> {
 }
 
 fn party(view: &dyn View, id: UserId) -> Result<Party, ViewError> {
-    let user = view.row::<rows::User>(Key::User(id))?.unwrap_or_default();
+    let user = erasure::identified(view, id)?.unwrap_or_default();
     Ok(Party { id: id.to_string(), username: user.username.clone() })
 }
 
@@ -53,4 +58,10 @@ fn approval(view: &dyn View, id: u64) -> Result<Approval, ApiError> {
     let row = approvals::find(view, id)?;
     let approved_by = party(view, UserId(row.decider))?;
     Ok(Approval { id: id.to_string(), reason: row.reason.clone(), approved_by, approved_ms: row.decided_ms })
+}
+
+fn request(view: &dyn View, approval: u64) -> Result<Request, ApiError> {
+    let discovery::DiscoveryTerms { users, channels, from_ms, until_ms, words, recipient } = discovery::terms(view, approval)?;
+    let people = users.into_iter().map(|id| party(view, UserId(id))).collect::<Result<_, _>>()?;
+    Ok(Request { people, channels: channels.iter().map(u64::to_string).collect(), from_ms, until_ms, words, recipient })
 }

@@ -1,24 +1,25 @@
 //! Compares the messages of a channel with those of its conversation, and logs the difference in batches.
 
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
-use holdfast_archive::{Format, Item};
+use holdfast_archive::{Format, Item, model};
 use holdfast_core::chat::history::commands::{Action, ImportMessages, ImportedMessage};
 use holdfast_core::chat::parts::MessageContent;
-use holdfast_core::chat::pins;
+use holdfast_core::chat::{head, pins};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
-use holdfast_core::limits::PAGE_CHUNK_ROWS;
-use holdfast_core::rows::{self, Reference, TypedRow};
-use holdfast_core::view::{Direction, ViewExt as _};
+use holdfast_core::retention::{clock, floor, policy, scan};
+use holdfast_core::rows::{self, Reference};
+use holdfast_core::view::ViewExt as _;
 use prost::Message as _;
 
 use super::channels::Destination;
 use super::content::{self, Part};
 use super::run::Pass;
-use super::target::{Target, refused};
+use super::target::refused;
 use super::{Result, keys, limits, marks, members};
 
 /// A message's place: the `seq` of its thread's root or 0, and its own `seq`.
@@ -63,7 +64,10 @@ struct Loader<'p, 'a> {
     is_importing: bool,
     /// All its members can read the channel in the source.
     may_append: bool,
+    expired_before_ms: u64,
     places: BTreeMap<u64, Place>,
+    /// The senders and times of skipped messages, in case a reply needs a placeholder for its root.
+    skipped: BTreeMap<u64, (u64, u64)>,
     /// The keys that earlier runs gave to messages whose IDs have changed.
     renumbered: HashMap<u64, u64>,
     /// By root; 0 is the conversation itself.
@@ -100,29 +104,21 @@ pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destinatio
     members::mark_read(target, loader.id, loader.last_sent..loader.batch.last_seq)
 }
 
-/// Visits the rows of one kind that a stream has by `seq`.
-fn visit<R: TypedRow>(
-    target: &Target,
-    key: impl Fn(u64) -> Key,
-    mut each: impl FnMut(u32, &R) -> Result<()>,
-) -> Result<()> {
-    let mut next = 0;
-    loop {
-        let page = target.view().rows::<R>(key(next)..=key(u32::MAX.into()), Direction::Up, PAGE_CHUNK_ROWS)?;
-        for (key, row) in &page {
-            each(key.rank() as u32, row)?;
-            next = key.rank() as u64 + 1;
-        }
-        if page.len() < PAGE_CHUNK_ROWS {
-            return target.advance(0);
-        }
-    }
+/// Messages from before the returned time have expired in a conversation. A dry pass has not created a new one, which has the default policy.
+fn expired_before_ms(pass: &Pass<'_>, row: &rows::Channel) -> Result<u64> {
+    let view = pass.target.view();
+    let default = if row.direct.is_empty() { policy::CHANNELS } else { policy::DIRECT };
+    let periods = policy::Chain::of(view, if row.id == 0 { default } else { row.id })?;
+    let at_ms = clock::trusted_ms(view, pass.now_ms)?;
+    Ok(periods.at(at_ms).cutoff_ms(at_ms).max(floor::of(view, ChannelId(row.id))?.before_ms))
 }
 
 impl<'p, 'a> Loader<'p, 'a> {
     fn read(pass: &'p mut Pass<'a>, destination: &Destination, may_append: bool) -> Result<Self> {
         let (id, target) = (ChannelId(destination.row.id), pass.target);
         let mut loader = Self {
+            expired_before_ms: expired_before_ms(pass, &destination.row)?,
+            skipped: BTreeMap::new(),
             pass,
             id,
             is_importing: destination.is_importing,
@@ -138,30 +134,58 @@ impl<'p, 'a> Loader<'p, 'a> {
         };
         loader.read_stream(id, 0)?;
         // A reply replaces its copy in the channel, which has the same key.
-        visit(
-            target,
-            |seq| Key::ThreadAt(id, seq),
-            |root, thread: &Reference| loader.read_stream(ChannelId(thread.id), root),
-        )?;
+        for found in scan::by_id::<Reference>(target.view(), |seq| Key::ThreadAt(id, seq)) {
+            let (root, thread) = found?;
+            loader.read_stream(ChannelId(thread.id), root as u32)?;
+        }
         loader.flush()?;
         Ok(loader)
     }
 
     fn read_stream(&mut self, stream: ChannelId, root: u32) -> Result<()> {
-        let end = self.ends.entry(root).or_default();
-        visit(
-            self.pass.target,
-            |seq| Key::Message(stream, seq),
-            |seq, row: &rows::Message| {
-                *end = End { seq, earlier_ms: end.earlier_ms.max(row.created_ms) };
-                match row.import_key() {
-                    Some(key) => drop(self.places.insert(key, Place { root, seq })),
-                    None if root == 0 => self.last_sent = seq.into(),
-                    None => {}
-                }
-                Ok(())
-            },
-        )
+        let (view, end) = (self.pass.target.view(), self.ends.entry(root).or_default());
+        end.seq = head(view, stream)?.last_seq as u32;
+        for found in scan::by_id::<rows::Message>(view, |seq| Key::Message(stream, seq)) {
+            let (seq, row) = found?;
+            *end = End { seq: end.seq.max(seq as u32), earlier_ms: end.earlier_ms.max(row.created_ms) };
+            match row.import_key() {
+                Some(key) => drop(self.places.insert(key, Place { root, seq: seq as u32 })),
+                None if root == 0 && !row.is_stub() => self.last_sent = seq,
+                None => {}
+            }
+        }
+        self.pass.target.advance(0)
+    }
+
+    /// The rule that leaves a message out, if any.
+    fn exclude(&mut self, message: &model::Message, sender: u64, thread: u64) -> Option<&'static str> {
+        let key = self.pass.message_key(thread, &message.id);
+        // An expired root has lost its key, but the replies of an earlier run lead to it.
+        if let Some(&Place { root: seq @ 1.., .. }) = self.places.get(&key) {
+            self.places.entry(thread).or_insert(Place { root: 0, seq });
+        }
+        let is_expired = message.created_ms < self.expired_before_ms;
+        let rule = is_expired.then_some("expired").or(self.pass.erased.contains(&sender).then_some("erased_author"))?;
+        self.skipped.extend((thread == 0).then_some((key, (sender, message.created_ms.max(1)))));
+        Some(rule)
+    }
+
+    /// The `seq` of a thread's root. One that was left out gets an empty placeholder.
+    fn open_thread(&mut self, key: u64, location: &Location<'_>) -> Result<Option<u32>> {
+        if let Some((sender, created_ms)) = self.skipped.remove(&key)
+            && !self.places.contains_key(&key)
+            && (self.may_append || self.is_backfill(created_ms))
+        {
+            let item = Item { message: model::Message { created_ms, deleted_ms: created_ms, ..Default::default() }, placeholder: true };
+            self.append(ImportedMessage { key, sender, created_ms, ..Default::default() }, &Part::emptied(&item), location)?;
+        }
+        let (Some(&Place { seq: root, .. }), view) = (self.places.get(&key), self.pass.target.view()) else { return Ok(None) };
+        if let Entry::Vacant(end) = self.ends.entry(root)
+            && let Some(row) = view.row::<rows::Message>(Key::Message(self.id, root.into()))?
+        {
+            end.insert(End { seq: floor::thread_start(view, self.id, row.id)? as u32, earlier_ms: 0 });
+        }
+        Ok(Some(root))
     }
 
     fn add(&mut self, item: &Item, location: &Location<'_>) -> Result<Outcome> {
@@ -173,11 +197,11 @@ impl<'p, 'a> Loader<'p, 'a> {
         }
         let thread = message.thread.as_ref().map_or(0, |root| self.pass.message_key(0, root));
         let thread = self.renumbered.get(&thread).copied().unwrap_or(thread);
-        let root = match self.places.get(&thread) {
-            _ if thread == 0 => 0,
-            Some(place) => place.seq,
-            None => return Ok(Outcome::Failed("thread_missing")),
-        };
+        if let Some(rule) = self.exclude(message, sender, thread) {
+            return Ok(Outcome::Skipped(rule));
+        }
+        let root = if thread == 0 { Some(0) } else { self.open_thread(thread, location)? };
+        let Some(root) = root else { return Ok(Outcome::Failed("thread_missing")) };
         let quoted = message.quote.as_ref().and_then(|id| self.places.get(&self.pass.message_key(thread, id)));
         let mut parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
         if parts.is_empty() {

@@ -15,7 +15,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::limits::{DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, CardField, Role};
-use holdfast_core::text;
+use holdfast_core::{erasure, text};
 use holdfast_core::view::ViewExt as _;
 use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 use holdfast_services::notifications::mail;
@@ -91,6 +91,7 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
                         .user
                 }
             };
+            pass.erased.extend(erasure::is_erased(target.view(), UserId(account))?.then_some(account));
             pass.accounts.insert(&person.id, account);
         }
         target.advance(chunk.len() as u64)?;
@@ -113,6 +114,10 @@ fn prepare(
                 pass.ledger.lose("account_not_updated", &account.username);
             }
             (link_of(pass, person, *user, false), None)
+        }
+        Resolution::Linked(old) if erasure::is_erased(pass.target.view(), UserId(old.user))? => {
+            pass.ledger.people.skip("erased_account", &person.id);
+            return Ok(None);
         }
         Resolution::Linked(old) => {
             let link = link_of(pass, person, old.user, old.is_created);

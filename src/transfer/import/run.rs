@@ -1,6 +1,6 @@
 //! One run over an archive: a dry pass that makes the preview, and then the pass that imports.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use axum::http::StatusCode;
@@ -46,6 +46,8 @@ pub(super) struct Pass<'a> {
     pub(super) now_ms: u64,
     /// The account of each person. In a dry pass, new accounts have small numbers.
     pub(super) accounts: HashMap<&'a str, u64>,
+    /// Those of the accounts that are erased.
+    pub(super) erased: HashSet<u64>,
     pub(super) files: FileStore,
     pub(super) ledger: Ledger,
     pub(super) additions: HistoryAdditions,
@@ -152,6 +154,7 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
         is_newest: archive.newest_ms >= source.newest_ms,
         now_ms: holdfast_base::clock::now_ms(),
         accounts: HashMap::new(),
+erased: HashSet::new(),
         files: FileStore::open(target, input.path)?,
         ledger: archive.ledger.clone(),
         additions: HistoryAdditions::default(),

@@ -1,7 +1,7 @@
 //! Names, times and the details of messages as plain text, in the organisation's language and time zone.
 
 use holdfast_api::ApiError;
-use holdfast_archive::model::{Mark, Message};
+use holdfast_archive::model::{Mark, Message, Removed};
 use holdfast_core::chat::buttons::MessageActions;
 use holdfast_core::chat::polls::Poll;
 use holdfast_core::chat::senders;
@@ -55,12 +55,21 @@ impl<'a> Wording<'a> {
         Ok(format!("{}, {}", self.person(&mark.person)?, self.time(mark.at_ms)))
     }
 
+    fn removal(&self, removed: &Removed) -> Result<String, ApiError> {
+        let cause = match removed.cause.as_str() {
+            "edited" => self.label("changed", "已修改"),
+            "expired" => self.label("expired", "已过期"),
+            _ => self.label("deleted", "已删除"),
+        };
+        Ok(format!("{cause}: {}, {}", self.person(&removed.by)?, self.time(removed.at_ms)))
+    }
+
     /// What a message has beside its text, edit history and files, each with a label.
     pub(super) fn details(&self, message: &Message) -> Result<Vec<(&'static str, String)>, ApiError> {
         let mut lines = Vec::new();
         let mut add = |english, chinese, text: Option<String>| lines.extend(text.map(|text| (self.label(english, chinese), text)));
         let mark = |mark: &Option<Mark>| mark.as_ref().map(|mark| self.mark(mark)).transpose();
-        add("Preserved version, removed by", "保全的版本，移除者", mark(&message.removed)?);
+        add("Preserved", "已保全", message.removed.as_ref().map(|removed| self.removal(removed)).transpose()?);
         add("Deleted", "删除时间", (message.deleted_ms > 0).then(|| self.time(message.deleted_ms)));
         add("Edited", "编辑时间", (message.edited_ms > 0).then(|| self.time(message.edited_ms)));
         add("Reply to", "回复", message.thread.as_ref().map(|id| format!("#{id}")));
@@ -77,10 +86,10 @@ impl<'a> Wording<'a> {
         let options = poll.map(|poll| poll.options).unwrap_or_default();
         for (at, option) in options.iter().enumerate() {
             let count = message.vote_counts.get(at).map(|count| format!(" ({count})")).unwrap_or_default();
-            add("Poll option", "投票选项", Some(format!("{option}{count}")));
+            add("Poll option", "投票选项", Some(format!("{}. {option}{count}", at + 1)));
         }
         for vote in &message.votes {
-            let chosen: Vec<_> = vote.options.iter().filter_map(|at| options.get(*at as usize).cloned()).collect();
+            let chosen: Vec<_> = vote.options.iter().map(|at| format!("{}. {}", at + 1, options.get(*at as usize).map_or("", String::as_str))).collect();
             add("Vote", "投票", Some(format!("{}: {}{}", self.person(&vote.person)?, chosen.join(", "), vote.note)));
         }
         for button in actions.iter().flat_map(|actions| &actions.buttons) {

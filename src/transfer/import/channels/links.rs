@@ -47,11 +47,14 @@ fn first_in_archive(pass: &Pass<'_>, index: usize) -> Result<Option<u64>> {
 }
 
 fn first_here(pass: &Pass<'_>, channel: u64) -> Result<Option<u64>> {
-    Ok(pass
-        .target
-        .view()
-        .row::<rows::Message>(Key::Message(ChannelId(channel), 1))?
-        .and_then(|first| first.import_key()))
+    let (view, id) = (pass.target.view(), ChannelId(channel));
+    let mut seq = holdfast_core::retention::floor::first_seq(view, id)?;
+    loop {
+        match view.row::<rows::Message>(Key::Message(id, seq))? {
+            Some(row) if row.is_stub() => seq += 1,
+            first => return Ok(first.and_then(|row| row.import_key())),
+        }
+    }
 }
 
 /// The keys of the oldest and newest messages of a conversation.

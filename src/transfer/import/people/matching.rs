@@ -100,6 +100,12 @@ impl Matcher {
     }
 
     pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
+        // This organisation's own exports name an account by its ID.
+        if let Some(user) = person.id.parse().ok().filter(|_| pass.archive.format == Format::Holdfast)
+            && holdfast_core::erasure::is_erased(pass.target.view(), UserId(user))?
+        {
+            return Ok(Resolution::Linked(ImportedAccount { user, ..ImportedAccount::default() }));
+        }
         let (link, choice) = (link(pass, person)?, choice(pass, person)?);
         let suggestion = match &link {
             Some(link) if is_name_reused(person, link) => {
