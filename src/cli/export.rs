@@ -61,8 +61,9 @@ enum ExportCommand {
 pub(crate) fn run(global: &Global, args: &ExportArgs, output: &Output) -> Result<(), CliError> {
     let client = AdminClient::new(&global.data);
     match (&args.file, &args.command) {
-        (Some(path), None) => super::restore::blocking(|cancel| export(&client, path, args.public, cancel, output)),
-        (None, Some(ExportCommand::Verify { file, key })) => verify(file, key.as_deref(), output),
+        (Some(path), None) => { let request = json!({ "scope": if args.public { "public" } else { "everything" } });
+super::restore::blocking(|cancel| save(&client, path, &request, cancel, output)) }
+        (None, Some(ExportCommand::Verify { file, key })) => verify(file, key.as_deref(), None, output),
         (None, Some(ExportCommand::Key)) => {
             let key = fingerprint(&client)?;
             output.show(&json!({ "key_fingerprint": key }), &key)
@@ -77,10 +78,10 @@ fn fingerprint(client: &AdminClient) -> Result<String, CliError> {
     key.ok_or_else(|| CliError::failed("there is no key yet: the first export creates it"))
 }
 
-fn export(
+pub(super) fn save(
     client: &AdminClient,
     path: &Path,
-    is_public: bool,
+    request: &Value,
     cancel: &CancellationToken,
     output: &Output,
 ) -> Result<(), CliError> {
@@ -88,20 +89,27 @@ fn export(
     // Fail early, but keep no empty file while the server works.
     create(path)?;
     std::fs::remove_file(path).map_err(CliError::failed)?;
-    let request = json!({ "scope": if is_public { "public" } else { "everything" } });
-    let started = client.request_blocking(Method::POST, "/api/v1/exports", Some(&request))?;
+    // An approval allows one export, so a second attempt continues with the first one's.
+    let is_approved = request["approval_id"].is_string();
+    let mut started = client.request_blocking(Method::GET, CURRENT, None)?["job"].take();
+    if !is_approved || started["approval_id"] != request["approval_id"] || started["state"] == "failed" {
+        started = client.request_blocking(Method::POST, "/api/v1/exports", Some(request))?;
+    }
     let saved = wait(client, started, cancel).and_then(|(job, result)| {
         download(client, &job, create(path)?, cancel).inspect_err(|_| drop(std::fs::remove_file(path)))?;
         Ok((result, job.bytes))
     });
-    // If this fails, the server's copy expires.
-    drop(client.request_blocking(Method::DELETE, CURRENT, None));
+    if saved.is_ok() || !is_approved {
+        // If this fails, the server's copy expires.
+        drop(client.request_blocking(Method::DELETE, CURRENT, None));
+    }
     let (result, bytes) = saved?;
     let key = fingerprint(client)?;
     let contents = describe(&result.counts, result.missing_files, result.missing_channels);
     let (size, hash) = (size_text(bytes), &result.manifest_hash);
+    let protection = if is_approved { "encrypted to the recipient's key" } else { "not encrypted" };
     let text = format!(
-        "Created {shown} ({size}). It is not encrypted.\n{contents}\nManifest hash:   {hash}\nKey fingerprint: {key}"
+        "Created {shown} ({size}). It is {protection}.\n{contents}\nManifest hash:   {hash}\nKey fingerprint: {key}"
     );
     output.show(&json!({ "file": shown.to_string(), "bytes": bytes, "result": result, "key_fingerprint": key }), &text)
 }
@@ -110,7 +118,7 @@ fn check_interrupted(cancel: &CancellationToken) -> Result<(), CliError> {
     if cancel.is_cancelled() { Err(CliError::failed("the export was cancelled")) } else { Ok(()) }
 }
 
-fn create(path: &Path) -> Result<File, CliError> {
+pub(super) fn create(path: &Path) -> Result<File, CliError> {
     create_private_file(path).map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => CliError::failed(format!("{} already exists: choose another name", path.display())),
         _ => CliError::failed(format!("{} cannot be written: {error}", path.display())),
@@ -163,13 +171,14 @@ fn download(client: &AdminClient, job: &ExportJob, mut file: File, cancel: &Canc
 }
 
 fn describe(counts: &Counts, missing_files: u64, missing_channels: u64) -> String {
+    let preserved = (counts.preserved > 0).then(|| format!(", {}", counted(counts.preserved, "preserved version")));
     let counts = [
         (counts.people, "account"),
         (counts.channels, "conversation"),
         (counts.messages, "message"),
         (counts.files, "file"),
     ];
-    let contents = format!("Contents:        {}", counts.map(|(count, noun)| counted(count, noun)).join(", "));
+    let contents = format!("Contents:        {}", counts.map(|(count, noun)| counted(count, noun)).join(", ")) + &preserved.unwrap_or_default();
     if missing_files + missing_channels == 0 {
         return contents;
     }
@@ -177,7 +186,7 @@ fn describe(counts: &Counts, missing_files: u64, missing_channels: u64) -> Strin
     format!("{contents}\nNot included:    {files} and {channels} that the server lacked; manifest.json lists them")
 }
 
-fn verify(path: &Path, required_key: Option<&str>, output: &Output) -> Result<(), CliError> {
+pub(super) fn verify(path: &Path, required_key: Option<&str>, heading: Option<&str>, output: &Output) -> Result<(), CliError> {
     let mut progress = Progress::new();
     let mut report = |done, total| {
         progress.say(&format!("Verifying: {} of {}", size_text(done), size_text(total)));
@@ -208,7 +217,7 @@ fn verify(path: &Path, required_key: Option<&str>, output: &Output) -> Result<()
         .as_ref()
         .map_or("nobody".to_owned(), |approval| format!("{:?}", approval.approved_by.username));
     let lines = [
-        verdict.to_owned(),
+        heading.map_or(verdict.to_owned(), |heading| format!("{heading}\n{verdict}")),
         format!("Key fingerprint: {key_fingerprint}"),
         format!("Manifest hash:   {manifest_hash}"),
         "\nAccording to the manifest:".to_owned(),

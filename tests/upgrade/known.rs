@@ -202,6 +202,7 @@ const ACTS: Known = &[
             "export.download",
             "export.finish",
             "export.start",
+            "user.erase",
             "history.import",
             "history.import_finish",
         ],

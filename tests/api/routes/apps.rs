@@ -21,6 +21,7 @@ pub(super) fn routes() -> Vec<Route> {
         with_body("POST", "/app/users/{user}/sessions", App, json!({"seconds": 60})),
         route("DELETE", "/app/users/{user}/sessions", App),
         route("POST", "/app/users/{user}/tickets", App),
+        with_body("POST", "/app/users/{user}/erasure", App, json!({"delete_messages": false})),
         route("DELETE", "/app/users/{user}", App),
         route("GET", "/app/sites", App),
         with_body("POST", "/embed/sessions", Anyone, json!({"ticket": "hft_x", "origin": "https://a.lan"})),

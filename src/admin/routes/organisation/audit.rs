@@ -209,6 +209,7 @@ const ACTIONS: &[&str] = &[
     "update.went_back",
     "user.change_password",
     "user.create",
+    "user.erase",
     "user.import",
     "user.set_password",
     "user.set_picture",
