@@ -138,6 +138,8 @@ pub const IMPORT_RESULT_KEPT_SECONDS: u64 = 7 * 86_400;
 pub const PAGE_MEMBERS_LOOKED_MAX: usize = 50_000;
 /// Acts that an export of the audit trail looks at before others may have the thread: a few milliseconds.
 pub const AUDIT_EXPORT_ROWS: usize = 1_000;
+/// Erasures in their list. Older ones are found by the user's ID.
+pub const ERASURES_LISTED_MAX: usize = 200;
 
 /// Conflicts between sites that are listed, and awaited files that are counted.
 pub const SITE_ITEMS_MAX: usize = 10_000;

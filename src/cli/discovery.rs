@@ -5,9 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use holdfast_backup::crypt::{self, CryptError};
-use holdfast_base::input::time::moment;
 use hyper::Method;
-use jiff::Timestamp;
 use serde_json::json;
 
 use super::admin_client::AdminClient;
@@ -45,18 +43,8 @@ pub(super) enum DiscoveryCommand {
 
 #[derive(Clone, Debug, Args)]
 pub(super) struct RequestArgs {
-    /// A person's messages and conversations; can be repeated
-    #[arg(long)]
-    user: Vec<String>,
-    /// A channel, by name or ID; can be repeated
-    #[arg(long)]
-    channel: Vec<String>,
-    /// Only messages from this time on
-    #[arg(long, value_name = "TIME", value_parser = moment)]
-    from: Option<Timestamp>,
-    /// Only messages before this time
-    #[arg(long, value_name = "TIME", value_parser = moment)]
-    until: Option<Timestamp>,
+    #[command(flatten)]
+    scope: super::hold::Scope,
     /// Only messages with this word or phrase; repeat it for alternatives
     #[arg(long)]
     word: Vec<String>,
@@ -79,18 +67,22 @@ pub(super) fn run(client: &AdminClient, command: &DiscoveryCommand, output: &Out
         DiscoveryCommand::Decrypt { file, identity, output: zip, key } => {
             let zip = zip.clone().unwrap_or_else(|| file.with_extension(""));
             decrypt(file, identity, export::create(&zip)?)
-                .and_then(|()| export::verify(&zip, key.as_deref(), Some(&format!("Created {}. Unpack it and open index.html.", zip.display())), output))
+                .and_then(|()| {
+                    export::verify(
+                        &zip,
+                        key.as_deref(),
+                        Some(&format!("Created {}. Unpack it and open index.html.", zip.display())),
+                        output,
+                    )
+                })
                 .inspect_err(|_| drop(std::fs::remove_file(&zip)))
         }
     }
 }
 
 fn request(client: &AdminClient, args: &RequestArgs, output: &Output) -> Result<(), CliError> {
-    let body = json!({
-        "user_ids": args.user, "channel_ids": args.channel, "words": args.word,
-        "from_ms": args.from.map(Timestamp::as_millisecond), "until_ms": args.until.map(Timestamp::as_millisecond),
-        "recipient": args.recipient, "reason": args.reason,
-    });
+    let mut body = args.scope.body();
+    (body["words"], body["recipient"], body["reason"]) = (json!(args.word), json!(args.recipient), json!(args.reason));
     let approval = client.request_blocking(Method::POST, "/api/v1/admin/discovery", Some(&body))?;
     let id = approval["id"].as_str().unwrap_or_default();
     output.show(&approval, &format!("An admin must approve this in the console within 72 hours. Then run:\n  holdfast hold export {id} FILE.zip.age"))

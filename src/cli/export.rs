@@ -61,8 +61,10 @@ enum ExportCommand {
 pub(crate) fn run(global: &Global, args: &ExportArgs, output: &Output) -> Result<(), CliError> {
     let client = AdminClient::new(&global.data);
     match (&args.file, &args.command) {
-        (Some(path), None) => { let request = json!({ "scope": if args.public { "public" } else { "everything" } });
-super::restore::blocking(|cancel| save(&client, path, &request, cancel, output)) }
+        (Some(path), None) => {
+            let request = json!({ "scope": if args.public { "public" } else { "everything" } });
+            super::restore::blocking(|cancel| save(&client, path, &request, cancel, output))
+        }
         (None, Some(ExportCommand::Verify { file, key })) => verify(file, key.as_deref(), None, output),
         (None, Some(ExportCommand::Key)) => {
             let key = fingerprint(&client)?;
@@ -178,7 +180,8 @@ fn describe(counts: &Counts, missing_files: u64, missing_channels: u64) -> Strin
         (counts.messages, "message"),
         (counts.files, "file"),
     ];
-    let contents = format!("Contents:        {}", counts.map(|(count, noun)| counted(count, noun)).join(", ")) + &preserved.unwrap_or_default();
+    let contents = format!("Contents:        {}", counts.map(|(count, noun)| counted(count, noun)).join(", "))
+        + &preserved.unwrap_or_default();
     if missing_files + missing_channels == 0 {
         return contents;
     }
@@ -186,7 +189,12 @@ fn describe(counts: &Counts, missing_files: u64, missing_channels: u64) -> Strin
     format!("{contents}\nNot included:    {files} and {channels} that the server lacked; manifest.json lists them")
 }
 
-pub(super) fn verify(path: &Path, required_key: Option<&str>, heading: Option<&str>, output: &Output) -> Result<(), CliError> {
+pub(super) fn verify(
+    path: &Path,
+    required_key: Option<&str>,
+    heading: Option<&str>,
+    output: &Output,
+) -> Result<(), CliError> {
     let mut progress = Progress::new();
     let mut report = |done, total| {
         progress.say(&format!("Verifying: {} of {}", size_text(done), size_text(total)));

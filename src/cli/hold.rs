@@ -52,10 +52,12 @@ enum HoldCommand {
         #[arg(long)]
         reason: String,
     },
+    #[command(flatten)]
+    Discovery(super::discovery::DiscoveryCommand),
 }
 
 #[derive(Clone, Debug, Args)]
-struct Scope {
+pub(super) struct Scope {
     /// A username; can be repeated
     #[arg(long, value_name = "NAME")]
     user: Vec<String>,
@@ -79,7 +81,7 @@ fn span(text: &str) -> Result<(i64, i64), String> {
 }
 
 impl Scope {
-    fn body(&self) -> Value {
+    pub(super) fn body(&self) -> Value {
         let users: Vec<&str> = self.user.iter().flat_map(|names| names.split([',', '，', '、'])).collect();
         let (from_ms, until_ms) = (self.from.map(|(start, _)| start), self.until.map(|(_, end)| end));
         json!({ "user_ids": users, "channel_ids": self.channel, "from_ms": from_ms, "until_ms": until_ms })
@@ -91,6 +93,7 @@ pub(crate) fn run(global: &Global, args: &HoldArgs, output: &Output) -> Result<(
     let client = AdminClient::new(&global.data);
     let post = |path: &str, body: &Value| client.request_blocking(Method::POST, &format!("{HOLDS}{path}"), Some(body));
     match args.command.as_ref().unwrap_or(&HoldCommand::List) {
+        HoldCommand::Discovery(command) => super::discovery::run(&client, command, output),
         HoldCommand::List => {
             let list = client.request_blocking(Method::GET, HOLDS, None)?;
             let mut parts: Vec<String> = items(&list["items"]).iter().map(describe).collect();

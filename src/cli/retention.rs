@@ -37,6 +37,8 @@ enum RetentionCommand {
     Status,
     /// Set periods; a shorter one needs an approval and starts 7 days later
     Set(SetArgs),
+    #[command(flatten)]
+    Erasure(super::erasure::ErasureCommand),
     /// Approve a request, in an organisation with only one administrator
     Approve {
         /// The ID of the request
@@ -93,6 +95,7 @@ pub(crate) fn run(global: &Global, args: &RetentionArgs, output: &Output) -> Res
     match args.command.as_ref().unwrap_or(&RetentionCommand::Status) {
         RetentionCommand::Status => show(&client.request_blocking(Method::GET, STATUS, None)?, output),
         RetentionCommand::Set(args) => set(&client.with_timeout(PREVIEW_TIMEOUT), args, output),
+        RetentionCommand::Erasure(command) => super::erasure::run(&client, command, output),
         RetentionCommand::Approve { id } => {
             let path = format!("/api/v1/admin/approvals/{id}/decision");
             output.show(&client.request_blocking(Method::POST, &path, Some(&json!({ "approve": true })))?, "Approved.")

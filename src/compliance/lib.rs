@@ -1,4 +1,5 @@
 //! The jobs of retention, scrubbing and erasure.
 
+pub mod erasure;
 pub mod limits;
 pub mod retention;

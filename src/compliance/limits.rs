@@ -4,5 +4,9 @@
 pub(crate) const RETENTION_POLL_MS: u64 = 500;
 /// The pause after a failed run, so that a full disk is not scanned again and again.
 pub(crate) const RETENTION_RETRY_MS: u64 = 10_000;
+/// How often the erasure job looks for work.
+pub(crate) const ERASURE_POLL_MS: u64 = 500;
+/// Its pause after a failed step.
+pub(crate) const ERASURE_RETRY_MS: u64 = 5_000;
 /// How often the clock is verified. A server that stops for two days after that pauses expiry.
 pub(crate) const CLOCK_CHECK_MS: u64 = 3_600_000;

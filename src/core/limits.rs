@@ -269,6 +269,16 @@ pub const APPROVAL_MS: u64 = 72 * 3_600_000;
 pub const APPROVER_INDEPENDENCE_MS: u64 = 7 * 24 * 3_600_000;
 /// Characters of a request's reason.
 pub const APPROVAL_REASON_CHARS_MAX: usize = 500;
+/// People, and channels, in an e-discovery request: a list that an approver can check.
+pub const DISCOVERY_SUBJECTS_MAX: usize = 100;
+/// Words in such a request. Each is searched in every text.
+pub const DISCOVERY_WORDS_MAX: usize = 20;
+/// Characters of one of them, or of the recipient's key.
+pub const DISCOVERY_TEXT_CHARS_MAX: usize = 100;
+/// Messages or users in one step of the erasure job. Sends wait while it is applied.
+pub const ERASURE_BATCH_MAX: usize = 100;
+/// Rows that the job reads for one step, outside the apply thread.
+pub const ERASURE_SCAN_ROWS: usize = 20_000;
 /// Approvals in the list. The audit log has all of them.
 pub const APPROVALS_LISTED_MAX: usize = 200;
 /// One admin's requests whose deadline has not passed, so that nobody pushes the others out of the list.

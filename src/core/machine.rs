@@ -101,6 +101,7 @@ impl Machine {
             ctx.id = sites::entry_id(before, site, ctx.id, ctx.actor, command)?;
         }
         let reply = self.rule(ctx, command)?;
+        crate::erasure::guard(ctx, command)?;
         if matches!(command, Command::Site(_)) {
             history::silence_received(ctx)?;
         }
@@ -140,6 +141,7 @@ impl Machine {
         };
         let ruled = self.run(&mut ctx, command, view);
         let ruled = ruled.and_then(|reply| crate::retention::follow(&mut ctx, view, command).map(|()| reply));
+        let ruled = ruled.and_then(|reply| Ok(crate::erasure::watch(&mut ctx, command).map(|()| reply)?));
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
         let ruled =
@@ -248,6 +250,7 @@ impl Machine {
             Command::UpdateSyslog(c) => audit_log::update_syslog(ctx, c),
             Command::Compliance(c) => crate::compliance::run(ctx, c),
             Command::Retention(c) => crate::retention::run(ctx, c),
+            Command::Erasure(c) => crate::erasure::run(ctx, c),
             Command::NoteSyslog(c) => audit_log::note_syslog(ctx, *c),
             Command::UpdateCluster(c) => cluster::update(ctx, c),
             Command::App(c) => crate::chat::apps::run(ctx, c),
@@ -366,7 +369,7 @@ pub fn check(view: &dyn View, envelope: &Envelope, now_ms: u64) -> Result<(), Ru
                 changes,
                 events: Vec::new(),
             };
-            Machine::default().rule(&mut ctx, command).map(|_| ())
+            Machine::default().rule(&mut ctx, command).and_then(|_| crate::erasure::guard(&ctx, command))
         }
     }
 }

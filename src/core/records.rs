@@ -15,6 +15,7 @@ use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, Ke
 use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::compliance::row::{Approval, ExportKey};
+use super::erasure::progress::{ErasureProgress, ErasureScan};
 use super::erasure::row::Erased;
 use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
@@ -542,6 +543,8 @@ records! {
     163 OpenBot(user: UserId) => Reference, Small, "open_bots", since 4;
     /// The ID of the entry that noted the last restore. Log positions from before it may mean something else now.
     164 LastRestore => Reference, Small, "last_restore", since 4;
+    /// The scan of history for erased people; absent: nobody was erased.
+    169 ErasureScan => ErasureScan = 1, Small, "erasure_scan", since 5;
     /// The connection to the model servers.
     170 AiSettings => AiSettings = 1, Long, "ai_settings", since 4;
     /// An assistant or a help desk, by its bot user.
@@ -580,6 +583,10 @@ records! {
     196 GroupsRevision => Reference, Small, "groups_revision", since 5;
     /// A person has been erased.
     197 Erased(user: UserId) => Erased = 1, Small, "erased_users", since 5;
+    /// How far this site has erased a person.
+    198 ErasureProgress(user: UserId) => ErasureProgress = 1, Long, "erasure_progress", since 5;
+    /// A message that the erasure job has to clear, or with `seq` 0 an account.
+    199 ErasureTask(of: u64, seq: u64) => Reference, Small, "erasure_tasks", since 5;
     /// How far the indexes are built; absent: there are none.
     200 IndexProgress => IndexProgress = 1, Small, "index_progress", since 5;
     /// A channel's threads with their roots' `seq`, by the arrival of the latest reply.

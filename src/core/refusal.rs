@@ -275,6 +275,8 @@ refusal_codes! {
     ApprovalNotFound = "approval_not_found", 404, "Approval request not found.";
     /// The approval is in another state.
     ApprovalClosed = "approval_closed", 409, "This request has already been decided, used or withdrawn, or has expired.";
+    /// The account has been erased.
+    UserErased = "user_erased", 409, "This account has been erased and cannot be changed.";
     /// One account may control both the requester and the approver.
     ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester.";
     /// One admin has made too many requests.

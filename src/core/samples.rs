@@ -24,6 +24,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::feed::samples::rows(),
         crate::compliance::samples::rows(),
         crate::retention::samples::rows(),
+        crate::erasure::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),
         polls_and_preferences(),

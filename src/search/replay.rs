@@ -27,14 +27,18 @@ enum Touched {
     End(u64),
     /// A message came to the end of this channel or thread, and perhaps its copy to the end of the thread's channel.
     EndWithCopy(u64),
-    /// These messages of a channel.
-    Messages(u64, Vec<u64>),
+    /// These messages.
+    Places(Vec<rows::Place>),
     /// The messages that an import names.
     Imported(ImportMessages),
     /// The messages that a purge names.
     Purged(Expire),
     /// It does not say which.
     Unknown,
+}
+
+fn messages(channel: u64, seqs: Vec<u64>) -> Touched {
+    Touched::Places(seqs.into_iter().map(|seq| rows::Place { channel, seq }).collect())
 }
 
 /// Every command is named here, so that a new one does not compile before somebody has said whether it changes messages.
@@ -60,14 +64,18 @@ fn touched(entry: &Entry) -> Touched {
             Some(retention::commands::Action::Expire(batch)) => Touched::Purged(batch),
             _ => Touched::Nothing,
         },
+        Some(C::Erasure(step)) => match step.action {
+            Some(holdfast_core::erasure::commands::Action::ClearMessages(batch)) => Touched::Places(batch.places),
+            _ => Touched::Nothing,
+        },
         Some(C::AddToGroup(added)) => Touched::End(added.channel),
         Some(C::SendAndCopy(sent)) => Touched::EndWithCopy(sent.channel),
         Some(C::SendPlan(sent)) => Touched::EndWithCopy(sent.channel),
-        Some(C::EditMessage(edited)) => Touched::Messages(edited.channel, vec![edited.seq]),
-        Some(C::UpdateActions(updated)) => Touched::Messages(updated.channel, vec![updated.seq]),
-        Some(C::DeleteMessage(deleted)) => Touched::Messages(deleted.channel, vec![deleted.seq]),
+        Some(C::EditMessage(edited)) => messages(edited.channel, vec![edited.seq]),
+        Some(C::UpdateActions(updated)) => messages(updated.channel, vec![updated.seq]),
+        Some(C::DeleteMessage(deleted)) => messages(deleted.channel, vec![deleted.seq]),
         Some(C::RestoreMessages(put_back)) =>
-            Touched::Messages(put_back.channel, put_back.messages.iter().map(|message| message.seq).collect()),
+            messages(put_back.channel, put_back.messages.iter().map(|message| message.seq).collect()),
         Some(C::RemoveFiles(removal)) if removal.places.is_empty() => Touched::Nothing,
         Some(C::Site(site)) if !matches!(site.action, Some(Action::Receive(_) | Action::Repair(_))) => Touched::Nothing,
         // What they change depends on the state at that time; what was erased says nothing.
@@ -128,8 +136,8 @@ pub(super) fn changes(
                     ends.entry(channel).or_insert((entry.unix_ms(), 0)).1 = entry.unix_ms();
                 }
             }
-            Touched::Messages(channel, seqs) => {
-                for place in seqs.into_iter().map(|seq| (ChannelId(channel), seq)) {
+            Touched::Places(places) => {
+                for place in places.iter().map(|place| (ChannelId(place.channel), place.seq)) {
                     for (channel, seq) in copies::counterpart(view, place)?.into_iter().chain([place]) {
                         changes.push(Change {
                             at: entry.index,

@@ -37,6 +37,7 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(app.assistants.run()),
         recheck_sessions(&app),
         Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
+        Box::pin(holdfast_compliance::erasure::run(&app)),
         gossip::exchange(&app),
         Box::pin(indexes::build_when_due(&app)),
         Box::pin(holdfast_compliance::retention::run(&app)),

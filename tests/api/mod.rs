@@ -14,6 +14,7 @@ mod chat;
 mod conflicts;
 mod contract;
 mod devices;
+mod discovery;
 mod disk;
 mod events;
 mod extras;

@@ -186,6 +186,9 @@ impl Crowd {
                 return super::assistants::commands(step, actor, about, sixteen(self.fresh()), view);
             }
             1..=14 => vec![self.message(step, view)],
+            20 if step.gap % 8 == 5 && step.c & 1 == 0 => {
+                return vec![Envelope { actor: Some(Actor::system()), command: Some(super::erasure::sample()) }];
+            }
             16 | 17 if step.c & 7 >= 6 => super::apps::commands(step, (self.bob(), sixteen(self.fresh())), view),
             18 | 19 if step.gap % 8 == 3 => vec![super::user_groups::random(step, pick(&self.users, step.a), view)],
             18 | 19 if step.gap % 8 == 5 && step.c & 3 == 0 => {

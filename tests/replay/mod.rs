@@ -10,6 +10,7 @@ mod cards;
 mod compliance;
 mod crowd;
 mod decency;
+mod erasure;
 mod forwarding;
 mod history;
 mod indexes;

@@ -201,6 +201,7 @@ fn put_off_samples() -> Vec<Command> {
     .into_iter()
     .chain(crate::replay::scheduled::samples(ID, OTHER))
     .chain([crate::replay::compliance::sample()])
+    .chain([crate::replay::erasure::sample()])
     .chain(crate::replay::polls::samples(ID))
     .chain(crate::replay::buttons::samples(ID))
     .chain([crate::replay::indexes::sample(), crate::replay::history::begin()])

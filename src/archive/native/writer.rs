@@ -60,7 +60,11 @@ impl Writer {
     /// Writes into an empty file.
     #[must_use]
     pub fn new(file: File) -> Self {
-        Self { zip: Zip::Plain(Box::new(ZipWriter::new(BufWriter::new(file)))), parts: BTreeMap::new(), open_part: None }
+        Self {
+            zip: Zip::Plain(Box::new(ZipWriter::new(BufWriter::new(file)))),
+            parts: BTreeMap::new(),
+            open_part: None,
+        }
     }
 
     /// Writes into an `age` stream, and ends it.

@@ -277,6 +277,7 @@ impl Command {
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
             Self::Compliance(c) => c.facts(),
             Self::Retention(c) => c.facts(),
+            Self::Erasure(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),
             Self::Site(c) => c.facts(),

@@ -3,7 +3,7 @@
 //!
 //! - Only the requester can use an approval, once, and only while both are admins.
 //! - Most [`Terms`] are carried out by the approval itself.
-//! - The operator has no account, and takes part only where [`ApprovalSubject::allows_sole_admin`].
+//! - The operator has no account, and takes part only where [`ApprovalSubject::allows_sole_admin`], and as the requester of e-discovery.
 
 use std::sync::Arc;
 
@@ -48,7 +48,7 @@ pub fn has_sole_admin(view: &dyn View) -> Result<bool, ViewError> {
 
 fn acting_admin(ctx: &Context<'_>, subject: ApprovalSubject) -> Ruled<u64> {
     ctx.require_admin()?;
-    if ctx.actor.is_operator() && !subject.allows_sole_admin() {
+    if ctx.actor.is_operator() && !subject.allows_sole_admin() && subject != ApprovalSubject::Discovery {
         Err(RefusalCode::Forbidden.into())
     } else {
         Ok(ctx.actor.user)
@@ -69,7 +69,7 @@ pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled
     if request.reason.is_empty() || request.subject != i32::from(subject) {
         return Err(RefusalCode::InvalidCommand.into());
     }
-    request.terms.iter().try_for_each(|terms| terms.check(&ctx.changes, u64::MAX))?;
+    request.terms.iter().try_for_each(|terms| terms.check(ctx, requester, u64::MAX))?;
     let is_recent = |row: &&Arc<Approval>| {
         row.requester == requester
             && row.expires_ms > ctx.now_ms
@@ -114,7 +114,7 @@ pub(super) fn decide(ctx: &mut Context<'_>, id: u64, mut state: ApprovalState) -
         {
             return Err(RefusalCode::ApprovalClosed.into());
         }
-        terms.check(&ctx.changes, old.created_ms)?;
+        terms.check(ctx, old.requester, old.created_ms)?;
         state = if terms.execute(ctx)? { ApprovalState::Used } else { state };
     }
     let (decided_ms, expires_ms) = (ctx.now_ms, ctx.now_ms + APPROVAL_MS);

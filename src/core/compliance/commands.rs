@@ -52,7 +52,7 @@ pub struct ApprovalRequest {
     #[prost(string, tag = "2")]
     pub reason: String,
     /// What exactly it allows.
-    #[prost(oneof = "super::terms::Terms", tags = "20, 21")]
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23")]
     pub terms: Option<super::terms::Terms>,
 }
 
@@ -67,6 +67,8 @@ pub enum ExportScope {
     Public = 1,
     /// All conversations, including private ones.
     Everything = 2,
+    /// What an e-discovery request selects, with preserved versions. It is encrypted.
+    Discovery = 3,
 }
 
 /// One step of an export.

@@ -21,9 +21,7 @@ pub fn key(view: &dyn View) -> Result<Option<Arc<ExportKey>>, ViewError> {
 }
 
 pub(super) fn start(ctx: &mut Context<'_>, note: &ExportNote) -> Ruled<()> {
-    record(ctx, "export.start", note, |ctx, note| {
-        approvals::require_open(ctx, note.approval, ApprovalSubject::Export)
-    })?;
+    record(ctx, "export.start", note, |ctx, note| approvals::require_open(ctx, note.approval, subject(note)))?;
     if let Some(new) = &note.key
         && key(&ctx.changes)?.is_none()
     {
@@ -42,14 +40,19 @@ pub(super) fn download(ctx: &mut Context<'_>, note: &ExportNote) -> Ruled<()> {
 
 type ApprovalCheck = fn(&mut Context<'_>, &ExportNote) -> Ruled<()>;
 
+fn subject(note: &ExportNote) -> ApprovalSubject {
+    if note.scope() == ExportScope::Discovery { ApprovalSubject::Discovery } else { ApprovalSubject::Export }
+}
+
 fn consume(ctx: &mut Context<'_>, note: &ExportNote) -> Ruled<()> {
-    approvals::consume(ctx, note.approval, ApprovalSubject::Export, &note.manifest_hash)
+    approvals::consume(ctx, note.approval, subject(note), &note.manifest_hash)
 }
 
 fn authorise(ctx: &mut Context<'_>, note: &ExportNote, check_approval: ApprovalCheck) -> Ruled<()> {
     let is_operator = ctx.actor.is_operator();
     match ExportScope::try_from(note.scope).map_err(|_| RefusalCode::InvalidCommand)? {
         ExportScope::Everything if !is_operator => check_approval(ctx, note),
+        ExportScope::Discovery => check_approval(ctx, note),
         _ if note.approval != 0 => Err(RefusalCode::InvalidCommand.into()),
         ExportScope::Everything | ExportScope::Public => ctx.require_admin().map(drop),
         ExportScope::Own if is_operator || bots::is_bot(&ctx.changes, UserId(ctx.actor.user))? => {

@@ -2,6 +2,7 @@
 
 pub mod approvals;
 pub mod commands;
+pub mod discovery;
 pub mod exports;
 pub mod independence;
 pub mod row;

@@ -17,6 +17,10 @@ pub enum ApprovalSubject {
     Retention = 1,
     /// The release of a legal hold.
     HoldRelease = 2,
+    /// One e-discovery export.
+    Discovery = 3,
+    /// The erasure of a person.
+    Erasure = 4,
 }
 
 /// The state of an approval.
@@ -72,7 +76,7 @@ pub struct Approval {
     #[prost(bytes = "bytes", tag = "10")]
     pub used_for: Bytes,
     /// What exactly it allows.
-    #[prost(oneof = "super::terms::Terms", tags = "20, 21")]
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23")]
     pub terms: Option<super::terms::Terms>,
 }
 

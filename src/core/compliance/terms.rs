@@ -2,8 +2,11 @@
 
 use serde_json::{Value, json};
 
+use super::discovery::DiscoveryTerms;
 use super::row::ApprovalSubject;
 use crate::chat::{Context, Ruled};
+use crate::erasure::{self, commands::ErasureTerms};
+use crate::refusal::RefusalCode;
 use crate::retention::commands::PolicyChange;
 use crate::retention::{holds, policy};
 use crate::view::View;
@@ -17,13 +20,19 @@ pub enum Terms {
     /// The release of the hold with this ID.
     #[prost(fixed64, tag = "21")]
     HoldRelease(u64),
+    /// An e-discovery export.
+    #[prost(message, tag = "22")]
+    Discovery(DiscoveryTerms),
+    /// The erasure of a person.
+    #[prost(message, tag = "23")]
+    Erasure(ErasureTerms),
 }
 
 impl ApprovalSubject {
     /// Whether it lets nobody read anything. The operator can then request it, and an organisation's only admin can approve it alone.
     #[must_use]
     pub const fn allows_sole_admin(self) -> bool {
-        matches!(self, Self::Retention | Self::HoldRelease)
+        matches!(self, Self::Retention | Self::HoldRelease | Self::Erasure)
     }
 }
 
@@ -34,14 +43,19 @@ impl Terms {
         match self {
             Self::Retention(_) => ApprovalSubject::Retention,
             Self::HoldRelease(_) => ApprovalSubject::HoldRelease,
+            Self::Discovery(_) => ApprovalSubject::Discovery,
+            Self::Erasure(_) => ApprovalSubject::Erasure,
         }
     }
 
     /// Refuses what cannot be done. It runs at the request, and again at the approval.
-    pub(super) fn check(&self, view: &dyn View, requested_ms: u64) -> Ruled<()> {
+    pub(super) fn check(&self, ctx: &Context<'_>, requester: u64, requested_ms: u64) -> Ruled<()> {
+        let view: &dyn View = &ctx.changes;
         match self {
             Self::Retention(change) => super::require_sites_ready(view).and_then(|()| policy::check(view, change)),
             Self::HoldRelease(id) => holds::check_release(view, *id, requested_ms),
+            Self::Discovery(terms) => terms.fault().map_or(Ok(()), |_| Err(RefusalCode::InvalidCommand.into())),
+            Self::Erasure(terms) => erasure::check_request(ctx, *terms, requester),
         }
     }
 
@@ -50,6 +64,8 @@ impl Terms {
         match self {
             Self::Retention(change) => policy::shorten(ctx, change)?,
             Self::HoldRelease(id) => holds::release(ctx, *id)?,
+            Self::Discovery(_) => return Ok(false),
+            Self::Erasure(terms) => erasure::order(ctx, *terms)?,
         }
         Ok(true)
     }
@@ -59,6 +75,14 @@ impl Terms {
         match self {
             Self::Retention(change) => json!({ "target": change.target.to_string(), "periods": change.periods }),
             Self::HoldRelease(id) => json!({ "hold_id": id.to_string() }),
+            // The audit log has more readers than the request, so it does not say who is investigated.
+            Self::Discovery(DiscoveryTerms { users, channels, from_ms, until_ms, words, recipient }) => json!({
+                "users": users.len(), "channels": channels.len(), "words": words.len(),
+                "from_ms": from_ms, "until_ms": until_ms, "recipient": recipient,
+            }),
+            Self::Erasure(terms) => {
+                json!({ "user_id": terms.user.to_string(), "delete_messages": terms.delete_messages })
+            }
         }
     }
 }

@@ -19,7 +19,7 @@ pub(super) fn clear(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
         let mut scan = scan_position(&ctx.changes)?;
         // A round that is due may have read rows already, even if it has not logged them yet.
         scan.wanted = scan.rounds + 1 + u64::from(scan.rounds < scan.wanted);
-        (progress.round, progress.deletes_messages, progress.finished_ms) = (scan.wanted, order.delete_messages, 0);
+        (progress.round, progress.deletes_messages, progress.finished_ms) = (scan.wanted, order.messages, 0);
         ctx.changes.put(Key::ErasureScan, scan)?;
         ctx.changes.put(Key::ErasureProgress(user), progress)?;
     }
@@ -27,7 +27,7 @@ pub(super) fn clear(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
     for (key, _) in ctx.changes.scan(drafts, Direction::Up, usize::MAX)? {
         ctx.changes.delete(key)?;
     }
-    remove_conflicts(ctx, user, order.delete_messages)?;
+    remove_conflicts(ctx, user, order.messages)?;
     if let Some(row) = ctx.changes.row::<rows::User>(Key::User(user))?
         && super::may_change_shared(&ctx.changes)?
     {
@@ -37,7 +37,7 @@ pub(super) fn clear(ctx: &mut Context<'_>, user: UserId) -> Ruled<()> {
         remove_details(ctx, user)?;
         anonymise(ctx, &row)?;
         rename_cases(ctx, user)?;
-        if order.delete_messages {
+        if order.messages {
             blank_reports(ctx, user)?;
         }
     }
@@ -113,7 +113,9 @@ pub(super) fn remove_conflicts(ctx: &mut Context<'_>, user: UserId, with_message
         let is_text = row.kind() == rows::ConflictKind::Message && row.actor == user.0;
         // Preservation does not copy conflicts, so a text stays here while it may be evidence.
         if row.subject == user.0
-            || is_text && with_messages && !super::evidence::retained(&ctx.changes, user, &[row.channel], ctx.now_ms)?.is_any()
+            || is_text
+                && with_messages
+                && !super::evidence::retained(&ctx.changes, user, &[row.channel], ctx.now_ms)?.is_any()
         {
             ctx.changes.delete(key)?;
             super::remove_row(ctx, Key::OpenConflict(row.id))?;

@@ -21,9 +21,9 @@ pub enum Action {
     /// An app erases one of its users.
     #[prost(message, tag = "1")]
     Order(AppOrder),
-    /// Clear the account of an erased user.
-    #[prost(fixed64, tag = "2")]
-    ClearAccount(u64),
+    /// Clear the account of an erased user. From a diverged tail, whose approvals are dropped, it also brings the order.
+    #[prost(message, tag = "2")]
+    ClearAccount(ErasureTerms),
     /// Remove erased users from messages.
     #[prost(message, tag = "3")]
     ClearMessages(ClearMessages),
@@ -99,10 +99,11 @@ impl From<Action> for Command {
 impl ErasureCommand {
     pub(crate) const fn facts(&self) -> Facts {
         let late = match &self.action {
-            Some(Action::Order(AppOrder { key_hash: _, terms: ErasureTerms { user, delete_messages: _ } })) => {
+            Some(Action::Order(AppOrder { key_hash: _, terms }) | Action::ClearAccount(terms)) => {
+                let ErasureTerms { user, delete_messages: _ } = terms;
                 moot(ConflictKind::Other, *user, RefusalCode::UserNotFound)
             }
-            None | Some(Action::ClearAccount(_) | Action::ClearMessages(_) | Action::Conclude(_)) => {
+            None | Some(Action::ClearMessages(_) | Action::Conclude(_)) => {
                 Late::Overruled("the active node runs its own erasure job")
             }
         };

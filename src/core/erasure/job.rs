@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use super::commands::{Action, Appearance, ClearMessages, Conclude};
+use super::commands::{Action, Appearance, ClearMessages, Conclude, ErasureTerms};
 use super::progress::{ErasureProgress, ErasureScan};
 use super::row::Erased;
 use super::{account, evidence, is_erased, messages, progress_of, remove_row, scan_position};
@@ -48,7 +48,10 @@ pub fn next_step(view: &dyn View, now_ms: u64) -> Read<Option<Command>> {
     }
     let (tasks, position) = (tasks(view)?, scan_position(view)?);
     let action = if let Some(task) = tasks.iter().find(|task| task.seq == 0) {
-        Some(Action::ClearAccount(task.channel))
+        Some(Action::ClearAccount(ErasureTerms {
+            user: task.channel,
+            delete_messages: super::deletes_messages(view, UserId(task.channel))?,
+        }))
     } else if !tasks.is_empty() {
         let mut batch = Batch::new(view);
         for key in tasks.iter().map(|task| Key::Message(ChannelId(task.channel), task.seq)) {
@@ -70,7 +73,7 @@ fn review(view: &dyn View, now_ms: u64) -> Read<Option<Action>> {
         let (id, order) = found?;
         let progress = progress_of(view, UserId(id))?;
         if !progress.has_started(&order) {
-            return Ok(Some(Action::ClearAccount(id)));
+            return Ok(Some(Action::ClearAccount(ErasureTerms { user: id, delete_messages: order.messages })));
         }
         users.extend((concluded(view, UserId(id), now_ms)? != progress).then_some(id));
         if users.len() == ERASURE_BATCH_MAX {
@@ -129,7 +132,9 @@ impl<'a> Batch<'a> {
         for (count, found) in (1..).zip(rows.filter(|found| !matches!(found, Ok((key, _)) if *key == after))) {
             let (key, value) = found?;
             self.examine(key, &value)?;
-            if count == ERASURE_SCAN_ROWS || self.command.places.len() + self.command.appearances.len() >= ERASURE_BATCH_MAX {
+            if count == ERASURE_SCAN_ROWS
+                || self.command.places.len() + self.command.appearances.len() >= ERASURE_BATCH_MAX
+            {
                 self.command.reached = key.encode().to_vec().into();
                 break;
             }
@@ -174,7 +179,8 @@ impl<'a> Batch<'a> {
     fn meet(&mut self, user: u64, stream: ChannelId) -> Read<bool> {
         let known = match self.people.entry(user) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(is_erased(self.view, UserId(user))?.then(|| progress_of(self.view, UserId(user))).transpose()?),
+            Entry::Vacant(entry) => entry
+                .insert(is_erased(self.view, UserId(user))?.then(|| progress_of(self.view, UserId(user))).transpose()?),
         };
         let Some(progress) = known else { return Ok(false) };
         let channel = floor::channel_of(self.view, stream)?.0;
@@ -198,7 +204,8 @@ pub(super) fn clear_messages(ctx: &mut Context<'_>, command: &ClearMessages) -> 
     }
     let position = scan_position(&ctx.changes)?;
     if command.scan.as_ref() == Some(&position) {
-        let (rounds, after) = (position.rounds + u64::from(command.reached.is_empty()), command.reached.to_vec().into());
+        let (rounds, after) =
+            (position.rounds + u64::from(command.reached.is_empty()), command.reached.to_vec().into());
         ctx.changes.put(Key::ErasureScan, ErasureScan { rounds, after, ..position })?;
     }
     Ok(())

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use super::{FORMER_USER, deletes_messages, former_user, is_erased};
 use crate::assistants::row::Source;
-use crate::chat::{Context, Ruled, earlier, extras, files, messages, groups, reactions, senders, settings, transcripts};
+use crate::chat::{
+    Context, Ruled, earlier, extras, files, groups, messages, reactions, senders, settings, transcripts,
+};
 use crate::command::React;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
@@ -50,7 +52,8 @@ fn removal(view: &dyn View, place: Place, row: &rows::Message) -> Read<Removal> 
         erased_names += usize::from(is_former);
     }
     if redacted.is_some() || erased_names > 0 {
-        removal.versions = earlier::of_message(view, row.id)?.iter().map(|(version, _)| Key::Earlier(row.id, *version)).collect();
+        removal.versions =
+            earlier::of_message(view, row.id)?.iter().map(|(version, _)| Key::Earlier(row.id, *version)).collect();
     }
     if !super::may_change_shared(view)? {
         return Ok(removal);
@@ -96,7 +99,7 @@ fn redacted(view: &dyn View, old: &Transcript) -> Read<Option<Transcript>> {
         if !FORMER_USER.contains(&entry.sender_name.as_str()) {
             former_user(view)?.clone_into(&mut entry.sender_name);
         }
-        if order.delete_messages {
+        if order.messages {
             (entry.body, entry.files) = Default::default();
         }
     }

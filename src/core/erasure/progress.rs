@@ -23,7 +23,7 @@ impl ErasureProgress {
     /// Whether it is about this order. A second order can add the messages.
     #[must_use]
     pub const fn has_started(&self, order: &super::row::Erased) -> bool {
-        self.round > 0 && (self.deletes_messages || !order.delete_messages)
+        self.round > 0 && (self.deletes_messages || !order.messages)
     }
 
     /// Returns whether that changed it.

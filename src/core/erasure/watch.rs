@@ -2,7 +2,7 @@
 //! late message, leaves a task for the job.
 
 use super::progress::FormerIdentity;
-use super::{account, is_erased, has_erased_name, messages, progress_of};
+use super::{account, has_erased_name, is_erased, messages, progress_of};
 use crate::chat::{Context, Ruled};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
@@ -21,8 +21,14 @@ fn account_of(write: &Write) -> Option<UserId> {
         (Key::Sidebar(user), Value::Sidebar(row)) => (!row.sections.is_empty()).then_some(user),
         (Key::NoticeWishes(user), Value::NoticeWishes(row)) => (!row.mail_address.is_empty()).then_some(user),
         (
-            Key::Link(user) | Key::Status(user) | Key::Factor(user) | Key::AwayReply(user) | Key::Keywords(user)
-            | Key::UserSession(user, _) | Key::Draft(user, _) | Key::Planned(user, _),
+            Key::Link(user)
+            | Key::Status(user)
+            | Key::Factor(user)
+            | Key::AwayReply(user)
+            | Key::Keywords(user)
+            | Key::UserSession(user, _)
+            | Key::Draft(user, _)
+            | Key::Planned(user, _),
             _,
         ) => Some(user),
         _ => None,
@@ -41,7 +47,8 @@ pub(crate) fn guard(ctx: &Context<'_>, command: &Command) -> Ruled<()> {
 
 /// Saves the names that an entry has erased, and queues what it has brought of erased people.
 pub(crate) fn watch(ctx: &mut Context<'_>, command: &Command) -> Read<()> {
-    if matches!(command, Command::SendMessage(sent) if sent.extras.is_none()) || matches!(command, Command::MarkRead(_)) {
+    if matches!(command, Command::SendMessage(sent) if sent.extras.is_none()) || matches!(command, Command::MarkRead(_))
+    {
         return Ok(());
     }
     save_names(ctx)?;
@@ -101,7 +108,7 @@ fn tasks(ctx: &Context<'_>) -> Read<Vec<(u64, u64)>> {
 }
 
 fn is_affected(ctx: &Context<'_>, (stream, seq): (ChannelId, u64), sender: u64) -> Read<bool> {
-    let has_more = ctx.changes.get(&Key::Extras(stream, seq))?.or(ctx.changes.get(&Key::Addition(stream, seq))?).is_some();
-    Ok(is_erased(&ctx.changes, UserId(sender))?
-        || has_more && messages::needs_clearing(&ctx.changes, (stream, seq))?)
+    let has_more =
+        ctx.changes.get(&Key::Extras(stream, seq))?.or(ctx.changes.get(&Key::Addition(stream, seq))?).is_some();
+    Ok(is_erased(&ctx.changes, UserId(sender))? || has_more && messages::needs_clearing(&ctx.changes, (stream, seq))?)
 }

@@ -65,6 +65,11 @@ impl Coverage {
         self.holds.iter().any(matches)
     }
 
+    /// Whether a hold covers anything of a person here, at any time.
+    pub(crate) fn may_hold(&self, user: UserId) -> bool {
+        self.holds.iter().any(|(hold, is_whole)| *is_whole || hold.names(user.0))
+    }
+
     /// When its preservation period ends; 0 without one.
     #[must_use]
     pub fn preserved_until_ms(&self, row: &Preserved) -> u64 {

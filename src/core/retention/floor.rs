@@ -91,13 +91,16 @@ pub fn is_purged(view: &(impl View + ?Sized), (stream, seq): (ChannelId, u64)) -
     }
 }
 
-/// Starts a new thread above every `seq` that a removed thread with its ID may have had.
+/// The `seq` above which a new thread starts: the highest that a removed thread with its ID may have had.
+pub fn thread_start(view: &dyn View, channel: ChannelId, root: u64) -> Read<u64> {
+    let removed = trimmed(view, channel)?;
+    Ok(if root <= removed.root { removed.reply_seq } else { 0 })
+}
+
 pub(crate) fn start_thread(ctx: &mut Context<'_>, channel: ChannelId, root: u64, thread: ChannelId) -> Read<()> {
-    let removed = trimmed(&ctx.changes, channel)?;
-    if root <= removed.root && removed.reply_seq > 0 {
-        ctx.changes.put(Key::Trimmed(thread), Trimmed { seq: removed.reply_seq, ..Trimmed::default() })?;
-        ctx.changes
-            .put(Key::ChannelHead(thread), ChannelHead { last_seq: removed.reply_seq, ..ChannelHead::default() })?;
+    if let seq @ 1.. = thread_start(&ctx.changes, channel, root)? {
+        ctx.changes.put(Key::Trimmed(thread), Trimmed { seq, ..Trimmed::default() })?;
+        ctx.changes.put(Key::ChannelHead(thread), ChannelHead { last_seq: seq, ..ChannelHead::default() })?;
     }
     Ok(())
 }

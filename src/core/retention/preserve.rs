@@ -41,6 +41,13 @@ impl Coverages {
 }
 
 impl Preserved {
+    /// Where the rows of a message are, among those of others. A collision can move one beyond the end.
+    #[must_use]
+    pub const fn usual_keys(channel: ChannelId, message: u64) -> std::ops::RangeInclusive<Key> {
+        let first = message - message % SLOTS_PER_MS;
+        Key::Preserved(channel, first)..=Key::Preserved(channel, first + (SLOTS_PER_MS - 1))
+    }
+
     /// What identifies its text, whatever else the version had and however it was removed.
     fn text(&self) -> Self {
         let Self { kind, message, author, written_ms, choices, .. } = *self;

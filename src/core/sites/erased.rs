@@ -37,7 +37,15 @@ pub(super) fn seal(ledger: &mut Ledger<'_, '_>, write: &Write) -> Ruled<()> {
 }
 
 fn emptied(ledger: &Ledger<'_, '_>, user: u64) -> Ruled<Vec<Name>> {
-    let kinds = [Kind::DirectoryLink, Kind::Factor, Kind::Status, Kind::Avatar, Kind::Sidebar, Kind::Notifications, Kind::AwayReply];
+    let kinds = [
+        Kind::DirectoryLink,
+        Kind::Factor,
+        Kind::Status,
+        Kind::Avatar,
+        Kind::Sidebar,
+        Kind::Notifications,
+        Kind::AwayReply,
+    ];
     let whole = kinds.map(|kind| Name::of_user(kind, user));
     let profile = (1..=CardField::TimeZone as u32).chain(CARD_FIELDS_OWN_AFTER + 1..=cards::rules(ledger.view())?.last);
     let mut names: Vec<Name> = whole.iter().flat_map(split::field_names).collect();

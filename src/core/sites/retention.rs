@@ -1,4 +1,4 @@
-//! Policies, holds and floors as cells. They use released kinds, which version 0.2 stores and relays without showing.
+//! Policies, holds, erasures and floors as cells. They use released kinds, which version 0.2 stores and relays without showing.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -11,7 +11,8 @@ use super::row::Site;
 use super::values::{decode, encode};
 use super::{Read, audit_copies, cells, eviction, fields, show};
 use crate::chat::{Context, Ruled};
-use crate::ids::ChannelId;
+use crate::erasure::row::Erased;
+use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::DAY_MS;
 use crate::retention::row::{Floor, Hold, HoldNote, Policy};
@@ -32,6 +33,7 @@ pub(super) fn field(key: Key, value: &Value) -> Option<(Name, Bytes)> {
     let (text, kind, scope, id, value) = match (key, value) {
         (Key::Policy(id), Value::Policy(row)) => ("policy", Kind::Setting, ORGANISATION, id, encode(&**row)),
         (Key::Hold(id), Value::Hold(row)) => ("hold", Kind::Setting, ORGANISATION, id, encode(&**row)),
+        (Key::Erased(user), Value::Erased(row)) => ("erased", Kind::Setting, ORGANISATION, user.0, encode(&**row)),
         (Key::HoldNote(id), Value::HoldNote(row)) => ("note", Kind::Setting, audit_copies::SCOPE, id, encode(&**row)),
         (Key::Floor(channel), Value::Floor(row)) => {
             ("floor", FLOOR, channel.0, 0, fields::rising(row.marks.clone().into_iter().chain([(TIME, row.before_ms)])))
@@ -46,6 +48,7 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
     Some(match (name.text.strip_prefix(PREFIX)?, name.kind()) {
         ("policy", Kind::Setting) => Key::Policy(name.id),
         ("hold", Kind::Setting) => Key::Hold(name.id),
+        ("erased", Kind::Setting) => Key::Erased(UserId(name.id)),
         ("note", Kind::Setting) => Key::HoldNote(name.id),
         ("floor", FLOOR) => Key::Floor(ChannelId(name.scope)),
         _ => return None,
@@ -61,6 +64,9 @@ pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     let row = match key {
         Key::Policy(_) => values.filter_map(decode).reduce(Policy::join).map(Value::from),
         Key::Hold(_) => values.filter_map(decode).reduce(Hold::join).map(Value::from),
+        Key::Erased(_) => {
+            values.filter_map(decode::<Erased>).max_by_key(|row| (row.messages, row.at_ms)).map(Value::from)
+        }
         Key::Floor(channel) => {
             let before_ms = cell.marks.remove(&TIME).unwrap_or(0);
             Some(floor::of(ledger.view(), channel)?.join(&Floor { marks: cell.marks, before_ms }).into())

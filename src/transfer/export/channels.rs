@@ -12,7 +12,7 @@ use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 
-use super::exporter::{Exporter};
+use super::exporter::Exporter;
 
 impl Exporter<'_> {
     /// Writes each channel's messages, then `channels.jsonl`.

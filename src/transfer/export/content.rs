@@ -61,7 +61,13 @@ impl Exporter<'_> {
         if self.discovery.is_some() { self.write_evidence(record, row) } else { self.output.add_record(&record) }
     }
 
-    pub(super) fn add_content(&mut self, record: &mut Message, place: Place, row: &rows::Message, content: MessageContent) -> Result<(), ApiError> {
+    pub(super) fn add_content(
+        &mut self,
+        record: &mut Message,
+        place: Place,
+        row: &rows::Message,
+        content: MessageContent,
+    ) -> Result<(), ApiError> {
         self.add_marks(record, &content);
         let MessageContent {
             files,

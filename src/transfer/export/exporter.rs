@@ -56,9 +56,11 @@ pub(super) fn write(app: &App, job: &Job, disk: &DiskWatch) -> Result<(File, Exp
         }
         ExportScope::Discovery => discovery = Some(Discovery::new(view, job.status().note().approval)?),
     }
-    if let Some(site) = sites::own(view)?.filter(|_| matches!(scope, ExportScope::Everything | ExportScope::Discovery)) {
+    if let Some(site) = sites::own(view)?.filter(|_| matches!(scope, ExportScope::Everything | ExportScope::Discovery))
+    {
         let is_wanted = |id: &&u64| discovery.as_ref().is_none_or(|discovery| discovery.selection.may_include(**id));
-        missing.channels = zones::conversations_elsewhere(view, &site)?.iter().filter(is_wanted).map(u64::to_string).collect();
+        missing.channels =
+            zones::conversations_elsewhere(view, &site)?.iter().filter(is_wanted).map(u64::to_string).collect();
     }
     output.require_space(file_bytes)?;
     let (counts, people, floor) = Default::default();

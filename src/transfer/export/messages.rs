@@ -17,7 +17,7 @@ use holdfast_core::sites::Read;
 use holdfast_core::view::{View, ViewExt as _};
 
 use super::content::Reply;
-use super::exporter::{Exporter};
+use super::exporter::Exporter;
 
 /// The replies of a thread that have yet to be written.
 #[derive(Clone, Copy)]
@@ -34,23 +34,23 @@ impl Exporter<'_> {
         let (done, first_seq) = (self.job.status().done, floor::first_seq(self.view, channel)?);
         for found in stream_rows(self.view, channel, 1..=last_seq) {
             let (seq, row) = found?;
-                self.job.check_cancelled()?;
-                let original = copies::original(self.view, (channel, seq))?;
-                if original.is_none() {
-                    self.write_message((channel, seq), &row, None)?;
-                }
-                let resumed = original.and_then(|(thread, _)| waiting.remove(&thread));
-                let own_thread =
-                    self.view.row::<rows::Reference>(Key::ThreadAt(channel, seq))?.map(|found| ChannelId(found.id));
-                let started = match own_thread {
-                    Some(thread) => Some(Remainder { thread, root: self.root_id(channel, seq)?, next_seq: 1 }),
-                    None => None,
-                };
-                for remainder in resumed.into_iter().chain(started) {
-                    waiting.extend(self.write_replies(remainder, seq)?.map(|rest| (rest.thread, rest)));
-                }
-                self.job.status.lock().done = done + (seq + 1).saturating_sub(first_seq);
-}
+            self.job.check_cancelled()?;
+            let original = copies::original(self.view, (channel, seq))?;
+            if original.is_none() {
+                self.write_message((channel, seq), &row, None)?;
+            }
+            let resumed = original.and_then(|(thread, _)| waiting.remove(&thread));
+            let own_thread =
+                self.view.row::<rows::Reference>(Key::ThreadAt(channel, seq))?.map(|found| ChannelId(found.id));
+            let started = match own_thread {
+                Some(thread) => Some(Remainder { thread, root: self.root_id(channel, seq)?, next_seq: 1 }),
+                None => None,
+            };
+            for remainder in resumed.into_iter().chain(started) {
+                waiting.extend(self.write_replies(remainder, seq)?.map(|rest| (rest.thread, rest)));
+            }
+            self.job.status.lock().done = done + (seq + 1).saturating_sub(first_seq);
+        }
         // Their copies were sent after the export started.
         waiting.into_values().try_for_each(|remainder| self.write_replies(remainder, u64::MAX).map(drop))
     }
@@ -80,7 +80,13 @@ impl Exporter<'_> {
     }
 }
 
-fn stream_rows(view: &dyn View, stream: ChannelId, seqs: RangeInclusive<u64>) -> impl Iterator<Item = Read<(u64, Arc<rows::Message>)>> {
+fn stream_rows(
+    view: &dyn View,
+    stream: ChannelId,
+    seqs: RangeInclusive<u64>,
+) -> impl Iterator<Item = Read<(u64, Arc<rows::Message>)>> {
     let keys = (!seqs.is_empty()).then(|| Key::Message(stream, *seqs.start())..=Key::Message(stream, *seqs.end()));
-    keys.into_iter().flat_map(move |keys| scan::rows(view, keys)).map(|found| found.map(|(key, row)| (key.rank() as u64, row)))
+    keys.into_iter()
+        .flat_map(move |keys| scan::rows(view, keys))
+        .map(|found| found.map(|(key, row)| (key.rank() as u64, row)))
 }

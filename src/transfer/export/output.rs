@@ -64,13 +64,19 @@ pub(super) struct Output<'a> {
 
 impl<'a> Output<'a> {
     /// With a recipient, nothing reaches the disk unencrypted.
-    pub(super) fn new(job: &'a Job, disk: &'a DiskWatch, archive: &'a File, recipient: Option<&Recipient>) -> Result<Self, ApiError> {
+    pub(super) fn new(
+        job: &'a Job,
+        disk: &'a DiskWatch,
+        archive: &'a File,
+        recipient: Option<&Recipient>,
+    ) -> Result<Self, ApiError> {
         let file = archive.try_clone().map_err(io_error)?;
         let writer = match recipient {
             Some(recipient) => Writer::encrypted(encrypt(file, recipient).map_err(io_error)?),
             None => Writer::new(file),
         };
-        let spools = [unnamed_file(disk.path())?, unnamed_file(disk.path())?, unnamed_file(disk.path())?].map(|file| (file, None));
+        let spools = [unnamed_file(disk.path())?, unnamed_file(disk.path())?, unnamed_file(disk.path())?]
+            .map(|file| (file, None));
         Ok(Self { writer, job, disk, archive, spools, is_encrypted: recipient.is_some(), unsynced_bytes: 0 })
     }
 
@@ -130,7 +136,12 @@ impl<'a> Output<'a> {
         self.unsynced_bytes += bytes as u64;
         if self.unsynced_bytes >= EXPORT_SYNC_BYTES {
             self.unsynced_bytes = 0;
-            self.spools.iter().map(|(file, _)| file).chain([self.archive]).try_for_each(File::sync_data).map_err(io_error)?;
+            self.spools
+                .iter()
+                .map(|(file, _)| file)
+                .chain([self.archive])
+                .try_for_each(File::sync_data)
+                .map_err(io_error)?;
             let bytes = self.archive.metadata().map_err(io_error)?.len();
             self.job.status.lock().bytes = bytes;
             self.require_space(EXPORT_SYNC_BYTES)?;

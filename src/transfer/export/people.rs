@@ -35,7 +35,11 @@ impl Exporter<'_> {
         for id in people.into_iter().map(UserId) {
             let unknown =
                 Person { id: id.to_string(), username: format!("user-{id}"), disabled: true, ..Person::default() };
-            let account = if self.discovery.is_some() { erasure::identified(self.view, id)? } else { self.view.row(Key::User(id))? };
+            let account = if self.discovery.is_some() {
+                erasure::identified(self.view, id)?
+            } else {
+                self.view.row(Key::User(id))?
+            };
             let person = match account {
                 _ if !circle.has(id) => unknown,
                 Some(user) => self.person_record(&user)?,

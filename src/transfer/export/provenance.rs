@@ -61,7 +61,8 @@ fn approval(view: &dyn View, id: u64) -> Result<Approval, ApiError> {
 }
 
 fn request(view: &dyn View, approval: u64) -> Result<Request, ApiError> {
-    let discovery::DiscoveryTerms { users, channels, from_ms, until_ms, words, recipient } = discovery::terms(view, approval)?;
+    let discovery::DiscoveryTerms { users, channels, from_ms, until_ms, words, recipient } =
+        discovery::terms(view, approval)?;
     let people = users.into_iter().map(|id| party(view, UserId(id))).collect::<Result<_, _>>()?;
     Ok(Request { people, channels: channels.iter().map(u64::to_string).collect(), from_ms, until_ms, words, recipient })
 }

@@ -140,7 +140,8 @@ impl Exports {
         let (node, job) = found.ok_or_else(ApiError::not_found)?;
         let name = &job.result.as_ref().ok_or_else(ApiError::not_found)?.file_name;
         app.act(caller, Action::DownloadExport(job.note()).into()).await?;
-        let media_type = if job.scope == ExportScope::Discovery { "application/octet-stream" } else { "application/zip" };
+        let media_type =
+            if job.scope == ExportScope::Discovery { "application/octet-stream" } else { "application/zip" };
         let served = Served { hash: BlobHash::of(id.as_bytes()), name, media_type, download: true };
         let (exports, app) = (self.clone(), app.clone());
         let mut response = serve_range(&served, job.bytes, headers, move |first, count| {

@@ -46,7 +46,8 @@ impl Spool {
             Self::Encrypted(parts) => {
                 let (writer, key) = *parts;
                 let key: &dyn age::Identity = &key;
-                let reader = age::Decryptor::new(written(writer.finish()?)?).and_then(|file| file.decrypt([key].into_iter()));
+                let reader =
+                    age::Decryptor::new(written(writer.finish()?)?).and_then(|file| file.decrypt([key].into_iter()));
                 Ok(Box::new(reader.map_err(io::Error::other)?))
             }
         }

@@ -55,7 +55,9 @@ pub(super) fn compare(
 fn reactions<'m>(pass: &mut Pass<'_>, message: &'m Message, location: &Location<'_>) -> Reactions<'m> {
     let mut all = Reactions::new();
     for reaction in &message.reactions {
-        let users = BTreeSet::from_iter(reaction.people.iter().filter_map(|person| pass.account(person)).filter(|user| !pass.erased.contains(user)));
+        let users = BTreeSet::from_iter(
+            reaction.people.iter().filter_map(|person| pass.account(person)).filter(|user| !pass.erased.contains(user)),
+        );
         if !emoji::is_emoji(&reaction.emoji) {
             pass.ledger.lose("custom_emoji", location);
         } else if let Some((_, known)) = all.iter_mut().find(|(known, _)| emoji::is_same(known, &reaction.emoji)) {

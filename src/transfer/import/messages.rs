@@ -176,10 +176,19 @@ impl<'p, 'a> Loader<'p, 'a> {
             && !self.places.contains_key(&key)
             && (self.may_append || self.is_backfill(created_ms))
         {
-            let item = Item { message: model::Message { created_ms, deleted_ms: created_ms, ..Default::default() }, placeholder: true };
-            self.append(ImportedMessage { key, sender, created_ms, ..Default::default() }, &Part::emptied(&item), location)?;
+            let item = Item {
+                message: model::Message { created_ms, deleted_ms: created_ms, ..Default::default() },
+                placeholder: true,
+            };
+            self.append(
+                ImportedMessage { key, sender, created_ms, ..Default::default() },
+                &Part::emptied(&item),
+                location,
+            )?;
         }
-        let (Some(&Place { seq: root, .. }), view) = (self.places.get(&key), self.pass.target.view()) else { return Ok(None) };
+        let (Some(&Place { seq: root, .. }), view) = (self.places.get(&key), self.pass.target.view()) else {
+            return Ok(None);
+        };
         if let Entry::Vacant(end) = self.ends.entry(root)
             && let Some(row) = view.row::<rows::Message>(Key::Message(self.id, root.into()))?
         {

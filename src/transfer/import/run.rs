@@ -154,7 +154,7 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
         is_newest: archive.newest_ms >= source.newest_ms,
         now_ms: holdfast_base::clock::now_ms(),
         accounts: HashMap::new(),
-erased: HashSet::new(),
+        erased: HashSet::new(),
         files: FileStore::open(target, input.path)?,
         ledger: archive.ledger.clone(),
         additions: HistoryAdditions::default(),

@@ -48,6 +48,8 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/files/ticket", SignedIn),
     ("/files/usage", SignedIn),
     ("/exports/current", SignedIn),
+    ("/admin/erasures", Admins),
+    ("/admin/erasures/{user_id}", Absent(&Admins)),
     ("/exports/{export}/file", Absent(&SignedIn)),
     ("/admin/approvals", Auditors),
     ("/moderation", SignedIn),

@@ -3,6 +3,7 @@
 mod agreement;
 mod buttons;
 mod disasters;
+mod erasure;
 mod feed;
 mod history;
 mod levels;

@@ -1,5 +1,7 @@
 //! Retention, legal holds and the other compliance features.
 
+pub(crate) mod discovery;
+pub(crate) mod erasures;
 pub(crate) mod holds;
 pub(crate) mod retention;
 pub(crate) mod subjects;
@@ -16,6 +18,9 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(retention::preview))
         .routes(routes!(retention::one, retention::set))
         .routes(routes!(retention::run))
+        .routes(routes!(discovery::request))
+        .routes(routes!(erasures::list, erasures::request))
+        .routes(routes!(erasures::one))
         .routes(routes!(holds::list, holds::place))
         .routes(routes!(holds::extend))
         .routes(routes!(holds::release))

@@ -15,7 +15,7 @@ use holdfast_core::view::{View, ViewError, ViewExt};
 pub(crate) fn channel(view: &dyn View, typed: &str) -> Result<u64, ApiError> {
     let name = text::line(typed);
     if let Ok(id) = half_width(&name).parse()
-        && view.get(&Key::Channel(ChannelId(id)))?.is_some()
+        && view.get(&Key::Channel(ChannelId(id)))?.or(view.get(&Key::Eviction(id))?).is_some()
     {
         return Ok(id);
     }
@@ -45,4 +45,10 @@ pub(crate) fn channel_name(view: &dyn View, id: u64) -> Result<String, ViewError
         return Ok(row.name.clone());
     }
     Ok(row.direct.iter().map(|user| senders::name(view, UserId(*user))).collect::<Result<Vec<_>, _>>()?.join(", "))
+}
+
+/// A user's display name and username. An approver must be able to tell two people with one name apart.
+pub(crate) fn full_name(view: &dyn View, id: u64) -> Result<String, ViewError> {
+    let row = view.row::<holdfast_core::rows::User>(Key::User(UserId(id)))?;
+    Ok(row.map(|row| format!("{} ({})", row.display_name, row.username)).unwrap_or_default())
 }

@@ -19,6 +19,8 @@ use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::routes::compliance::discovery::DiscoveryTerms;
+use crate::routes::compliance::erasures::ErasureTerms;
 use crate::routes::compliance::holds::HoldSubject;
 use crate::routes::compliance::retention::RetentionTerms;
 
@@ -63,6 +65,12 @@ pub(crate) struct ApprovalTerms {
     /// The shorter periods.
     #[serde(skip_serializing_if = "Option::is_none")]
     retention: Option<RetentionTerms>,
+    /// The e-discovery export.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    discovery: Option<DiscoveryTerms>,
+    /// The person to erase.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    erasure: Option<ErasureTerms>,
     /// The hold to release.
     #[serde(skip_serializing_if = "Option::is_none")]
     hold_release: Option<HoldSubject>,
@@ -73,6 +81,8 @@ impl ApprovalTerms {
         let mut shown = Self::default();
         match terms {
             Terms::Retention(change) => shown.retention = Some(RetentionTerms::of(view, *change)?),
+            Terms::Discovery(terms) => shown.discovery = Some(DiscoveryTerms::of(view, terms)?),
+            Terms::Erasure(terms) => shown.erasure = Some(ErasureTerms::of(view, *terms)?),
             Terms::HoldRelease(id) => shown.hold_release = Some(HoldSubject::of_hold(view, *id)?),
         }
         Ok(shown)

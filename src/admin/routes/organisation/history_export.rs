@@ -39,7 +39,7 @@ impl<const BY_TICKET: bool> FromRequestParts<AdminState> for Requester<BY_TICKET
 pub(crate) struct ExportCreate {
     /// Anyone can export `own`. The other scopes are for admins.
     scope: ExportScope,
-    /// For `everything`: the caller's request that a second admin has approved.
+    /// For `everything` and `discovery`: the caller's request that a second admin has approved.
     approval_id: Option<String>,
 }
 
@@ -51,9 +51,17 @@ pub(crate) async fn start(
     Requester(caller): Requester,
     Json(body): Json<ExportCreate>,
 ) -> Result<(StatusCode, axum::Json<ExportJob>), ApiError> {
-    let invalid =
-        || ApiError::invalid_body("approval_id must be an ID, and is only for the scope everything".to_owned());
-    let parse = |id: String| id.parse().ok().filter(|_| body.scope == ExportScope::Everything).ok_or_else(invalid);
+    let invalid = || {
+        ApiError::invalid_body(
+            "approval_id must be an ID, and is only for the scopes everything and discovery".to_owned(),
+        )
+    };
+    let parse = |id: String| {
+        id.parse()
+            .ok()
+            .filter(|_| matches!(body.scope, ExportScope::Everything | ExportScope::Discovery))
+            .ok_or_else(invalid)
+    };
     let approval = body.approval_id.map(parse).transpose()?;
     let job = app.insight.exports.start(&app, &app.disk, caller, body.scope, approval).await?;
     Ok((StatusCode::ACCEPTED, axum::Json(job)))

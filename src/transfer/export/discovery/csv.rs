@@ -5,7 +5,8 @@ use holdfast_archive::model::Message;
 
 use super::wording::Wording;
 
-pub(super) const MESSAGE_COLUMNS: [&str; 8] = ["message_id", "sent", "sender", "state", "written", "text", "files", "details"];
+pub(super) const MESSAGE_COLUMNS: [&str; 8] =
+    ["message_id", "sent", "sender", "state", "written", "text", "files", "details"];
 pub(super) const MEMBERSHIP_COLUMNS: [&str; 5] = ["time", "channel_id", "channel", "person", "change"];
 
 pub(super) fn line(cells: &[&str]) -> String {
@@ -27,7 +28,11 @@ pub(super) fn message(wording: &Wording<'_>, message: &Message, sender: &str, de
         Message { deleted_ms: 1.., .. } => "deleted",
         _ => "current",
     };
-    let files: Vec<_> = message.files.iter().map(|file| format!("{} ({})", file.name, file.path.as_deref().unwrap_or("unavailable"))).collect();
+    let files: Vec<_> = message
+        .files
+        .iter()
+        .map(|file| format!("{} ({})", file.name, file.path.as_deref().unwrap_or("unavailable")))
+        .collect();
     let details: Vec<_> = details.iter().map(|(label, text)| format!("{label}: {text}")).collect();
     let earlier = message.versions.iter().map(|old| row("earlier", old.at_ms, &old.text, &[], &[]));
     earlier.chain([row(state, message.edited_ms.max(message.created_ms), &message.text, &files, &details)]).collect()

@@ -19,7 +19,9 @@ fn escape(text: &str) -> String {
 
 fn document(wording: &Wording<'_>, title: &str, body: &str) -> String {
     let (language, title) = (wording.label("en", "zh-CN"), escape(title));
-    format!("<!doctype html>\n<html lang=\"{language}\"><head>{HEAD}<title>{title}</title></head><body><h1>{title}</h1>\n{body}</body></html>\n")
+    format!(
+        "<!doctype html>\n<html lang=\"{language}\"><head>{HEAD}<title>{title}</title></head><body><h1>{title}</h1>\n{body}</body></html>\n"
+    )
 }
 
 fn fact(label: &str, text: &str) -> String {
@@ -31,16 +33,25 @@ fn page_name(channel: u64, number: u64) -> String {
 }
 
 fn attachment(wording: &Wording<'_>, file: &File) -> String {
-    let Some(path) = &file.path else { return fact(wording.label("Unavailable file", "无法获取的文件"), &file.name) };
+    let Some(path) = &file.path else {
+        return fact(wording.label("Unavailable file", "无法获取的文件"), &file.name);
+    };
     let (label, name) = (wording.label("File", "文件"), escape(&file.name));
-    let player = file.media_type.starts_with("audio/").then(|| format!("<br><audio controls preload=\"none\" src=\"../{path}\"></audio>"));
-    format!("<dt>{label}</dt><dd><a href=\"../{path}\" download=\"{name}\">{name}</a>{}</dd>", player.unwrap_or_default())
+    let player = file
+        .media_type
+        .starts_with("audio/")
+        .then(|| format!("<br><audio controls preload=\"none\" src=\"../{path}\"></audio>"));
+    format!(
+        "<dt>{label}</dt><dd><a href=\"../{path}\" download=\"{name}\">{name}</a>{}</dd>",
+        player.unwrap_or_default()
+    )
 }
 
 pub(super) fn message(wording: &Wording<'_>, message: &Message, sender: &str, details: &[(&str, String)]) -> String {
     let mut facts: String = details.iter().map(|(label, text)| fact(label, text)).collect();
     for old in &message.versions {
-        facts += &fact(&format!("{} {}", wording.label("Earlier text", "此前的内容"), wording.time(old.at_ms)), &old.text);
+        facts +=
+            &fact(&format!("{} {}", wording.label("Earlier text", "此前的内容"), wording.time(old.at_ms)), &old.text);
     }
     facts.extend(message.files.iter().map(|file| attachment(wording, file)));
     format!(
@@ -69,9 +80,12 @@ impl Pages {
     /// Ends the current page, and returns its name and content.
     pub(super) fn turn(&mut self, wording: &Wording<'_>, has_next: bool) -> (String, String) {
         self.written += 1;
-        let link = |path: &str, english, chinese| format!("<a href=\"../{path}\">{}</a>", wording.label(english, chinese));
+        let link =
+            |path: &str, english, chinese| format!("<a href=\"../{path}\">{}</a>", wording.label(english, chinese));
         let mut links = link("index.html", "Overview", "概览");
-        links.extend((self.written > 1).then(|| link(&page_name(self.channel, self.written - 1), "Previous page", "上一页")));
+        links.extend(
+            (self.written > 1).then(|| link(&page_name(self.channel, self.written - 1), "Previous page", "上一页")),
+        );
         links.extend(has_next.then(|| link(&page_name(self.channel, self.written + 1), "Next page", "下一页")));
         let body = format!("<nav>{links}</nav>\n{}<nav>{links}</nav>", std::mem::take(&mut self.body));
         (page_name(self.channel, self.written), document(wording, &self.title, &body))
@@ -80,14 +94,25 @@ impl Pages {
     /// Its line in the index.
     pub(super) fn link(&self) -> String {
         let (id, title, count) = (self.channel, escape(&self.title), self.messages);
-        format!("<li><a href=\"{}\"><bdi>{title}</bdi></a> ({count}) <a href=\"csv/{id}.csv\">CSV</a></li>\n", page_name(id, 1))
+        format!(
+            "<li><a href=\"{}\"><bdi>{title}</bdi></a> ({count}) <a href=\"csv/{id}.csv\">CSV</a></li>\n",
+            page_name(id, 1)
+        )
     }
 }
 
 /// The request, what the export has and lacks, and the `links` to its conversations.
-pub(super) fn index(wording: &Wording<'_>, origin: &Provenance, counts: &Counts, missing: &Missing, links: &str) -> Result<String, ApiError> {
+pub(super) fn index(
+    wording: &Wording<'_>,
+    origin: &Provenance,
+    counts: &Counts,
+    missing: &Missing,
+    links: &str,
+) -> Result<String, ApiError> {
     let mut facts = String::new();
-    let mut add = |english, chinese, text: &str| facts.extend((!text.is_empty()).then(|| fact(wording.label(english, chinese), text)));
+    let mut add = |english, chinese, text: &str| {
+        facts.extend((!text.is_empty()).then(|| fact(wording.label(english, chinese), text)))
+    };
     let time = |ms: Option<u64>| ms.map(|ms| wording.time(ms)).unwrap_or_default();
     add("Organisation", "组织", &origin.organisation);
     add("Site", "站点", origin.site.as_deref().unwrap_or_default());
@@ -107,7 +132,8 @@ pub(super) fn index(wording: &Wording<'_>, origin: &Provenance, counts: &Counts,
     add("Unavailable files", "无法获取的文件", &missing.files.len().to_string());
     add("Conversations at other sites", "其他站点的会话", &missing.channels.len().to_string());
     for peer in &origin.peers {
-        let heard = if peer.heard_ms == 0 { wording.label("never", "从未").to_owned() } else { wording.time(peer.heard_ms) };
+        let heard =
+            if peer.heard_ms == 0 { wording.label("never", "从未").to_owned() } else { wording.time(peer.heard_ms) };
         add("Last heard from", "最近收到站点数据", &format!("{}: {heard}", peer.name));
     }
     let memberships = wording.label("Joins and leaves", "加入和退出记录");

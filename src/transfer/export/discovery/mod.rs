@@ -50,7 +50,14 @@ impl<'a> Exporter<'a> {
     pub(super) fn write_discovery(&mut self, provenance: &Provenance) -> Result<(), ApiError> {
         let (mut written, mut links) = (Vec::new(), String::new());
         for (id, last_seq) in self.plan_discovery()? {
-            let hidden = || Arc::new(rows::Channel { id: id.0, kind: rows::ChannelKind::Private.into(), name: id.to_string(), ..Default::default() });
+            let hidden = || {
+                Arc::new(rows::Channel {
+                    id: id.0,
+                    kind: rows::ChannelKind::Private.into(),
+                    name: id.to_string(),
+                    ..Default::default()
+                })
+            };
             let row = self.view.row(Key::Channel(id))?.unwrap_or_else(hidden);
             if self.write_conversation(&row, last_seq)? {
                 links += &self.discovery()?.pages.link();
@@ -72,7 +79,8 @@ impl<'a> Exporter<'a> {
         let (view, mut planned, mut next) = (self.view, BTreeMap::new(), Some(0));
         let last = Key::Preserved(ChannelId(u64::MAX), u64::MAX);
         while let Some(first) = next
-            && let Some((Key::Preserved(id, _), _)) = view.scan(Key::Preserved(ChannelId(first), 0)..=last, Direction::Up, 1)?.pop()
+            && let Some((Key::Preserved(id, _), _)) =
+                view.scan(Key::Preserved(ChannelId(first), 0)..=last, Direction::Up, 1)?.pop()
         {
             planned.extend(self.discovery()?.selection.may_include(id.0).then_some((id, 0)));
             next = id.0.checked_add(1);
@@ -162,13 +170,15 @@ impl<'a> Exporter<'a> {
         }
         for found in scan::by_id::<Preserved>(self.view, |slot| Key::Preserved(id, slot)) {
             let row = found?.1;
-            changes.extend(is_membership(&row).then(|| (row.written_ms, row.author, row.kind() == PreservedKind::Joined)));
+            changes
+                .extend(is_membership(&row).then(|| (row.written_ms, row.author, row.kind() == PreservedKind::Joined)));
         }
         let title = wording.channel(channel)?;
         for (at_ms, user, joined) in changes {
             let record = MembershipChange { channel: id.to_string(), person: self.refer_to(user), at_ms, joined };
             let change = if joined { "joined" } else { "left" };
-            let line = csv::line(&[&wording.time(at_ms), &format!("#{id}"), &title, &wording.person(&record.person)?, change]);
+            let line =
+                csv::line(&[&wording.time(at_ms), &format!("#{id}"), &title, &wording.person(&record.person)?, change]);
             self.output.append(Lane::Table, line.as_bytes())?;
             self.output.add_record(&record)?;
         }

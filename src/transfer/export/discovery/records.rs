@@ -43,9 +43,15 @@ impl Exporter<'_> {
         match row.kind() {
             PreservedKind::Version => {
                 let edited_ms = if at_ms == row.created_ms { 0 } else { at_ms };
-                let (files, extras, transcript) = ([&row.files[..], &row.absent_files].concat(), row.extras.clone(), row.transcript.clone());
+                let (files, extras, transcript) =
+                    ([&row.files[..], &row.absent_files].concat(), row.extras.clone(), row.transcript.clone());
                 let content = MessageContent { files, extras, transcript, ..MessageContent::default() };
-                self.add_content(&mut record, (ChannelId(0), 0), &rows::Message { body, edited_ms, ..Default::default() }, content)?;
+                self.add_content(
+                    &mut record,
+                    (ChannelId(0), 0),
+                    &rows::Message { body, edited_ms, ..Default::default() },
+                    content,
+                )?;
                 // The result of an anonymous poll is not preserved.
                 record.vote_counts.clear();
             }
@@ -58,7 +64,9 @@ impl Exporter<'_> {
                 record.presses.extend(row.press.as_ref().map(|input| self.press_record(row.author, at_ms, input)));
             }
             PreservedKind::Reaction => {
-                record.reactions.extend(body.split(' ').map(|emoji| Reaction { emoji: emoji.to_owned(), people: vec![person.clone()] }));
+                record.reactions.extend(
+                    body.split(' ').map(|emoji| Reaction { emoji: emoji.to_owned(), people: vec![person.clone()] }),
+                );
             }
             PreservedKind::Joined | PreservedKind::Left => {}
         }

@@ -56,7 +56,8 @@ impl Selection {
     pub(super) fn enter(&mut self, view: &dyn View, channel: ChannelId) -> Result<(), ApiError> {
         let mut has_person = self.names(channel.0);
         for user in self.terms.users.iter().copied().map(UserId) {
-            has_person |= view.get(&Key::Member(channel, user))?.or(view.get(&Key::HeldMember(channel, user))?).is_some();
+            has_person |=
+                view.get(&Key::Member(channel, user))?.or(view.get(&Key::HeldMember(channel, user))?).is_some();
         }
         let is_timeless = self.terms.from_ms.or(self.terms.until_ms).is_none();
         self.given = bit(PERSON, has_person) | bit(TIME, is_timeless) | bit(WORD, self.terms.words.is_empty());
@@ -92,8 +93,15 @@ impl Selection {
         self.criteria_of(row.author, row.created_ms, [&row.body]) | self.criteria_of(row.author, row.written_ms, texts)
     }
 
-    pub(in crate::export) fn includes_live(&mut self, view: &dyn View, place: (ChannelId, u64), row: &rows::Message) -> Result<bool, ApiError> {
-        let mut criteria = self.given | self.met.get(&row.id).unwrap_or(&0) | self.criteria_of(row.sender, row.created_ms, [&row.body]);
+    pub(in crate::export) fn includes_live(
+        &mut self,
+        view: &dyn View,
+        place: (ChannelId, u64),
+        row: &rows::Message,
+    ) -> Result<bool, ApiError> {
+        let mut criteria = self.given
+            | self.met.get(&row.id).unwrap_or(&0)
+            | self.criteria_of(row.sender, row.created_ms, [&row.body]);
         let has_data = || sites::Read::Ok(view.get(&Key::Extras(place.0, place.1))?.is_some());
         // Only an edit, a vote or a press can add a person or a time.
         if criteria != ALL && (criteria | WORD == ALL || row.edits > 0 || has_data()?) {
@@ -101,7 +109,10 @@ impl Selection {
             criteria |= self.criteria(&sites::evidence::version(view, place, row)?);
             content.versions.iter().for_each(|old| criteria |= self.criteria_of(row.sender, old.at_ms, [&old.body]));
             if polls::of_message(view, place)?.is_some_and(|poll| !poll.anonymous) {
-                content.votes.iter().for_each(|one| criteria |= self.criteria_of(one.user, one.vote.at_ms, [&one.vote.note]));
+                content
+                    .votes
+                    .iter()
+                    .for_each(|one| criteria |= self.criteria_of(one.user, one.vote.at_ms, [&one.vote.note]));
             }
             for press in super::records::presses(view, row, content.extras.is_some())? {
                 criteria |= self.criteria_of(press.user, press.at_ms, press.input.values.values());

@@ -30,7 +30,10 @@ impl<'a> Wording<'a> {
 
     pub(super) fn time(&self, ms: u64) -> String {
         let at = i64::try_from(ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
-        at.map_or_else(|| ms.to_string(), |at| at.to_zoned(self.zone.clone()).strftime("%Y-%m-%d %H:%M:%S %:z").to_string())
+        at.map_or_else(
+            || ms.to_string(),
+            |at| at.to_zoned(self.zone.clone()).strftime("%Y-%m-%d %H:%M:%S %:z").to_string(),
+        )
     }
 
     /// Includes the username, because display names are not unique.
@@ -67,7 +70,9 @@ impl<'a> Wording<'a> {
     /// What a message has beside its text, edit history and files, each with a label.
     pub(super) fn details(&self, message: &Message) -> Result<Vec<(&'static str, String)>, ApiError> {
         let mut lines = Vec::new();
-        let mut add = |english, chinese, text: Option<String>| lines.extend(text.map(|text| (self.label(english, chinese), text)));
+        let mut add = |english, chinese, text: Option<String>| {
+            lines.extend(text.map(|text| (self.label(english, chinese), text)))
+        };
         let mark = |mark: &Option<Mark>| mark.as_ref().map(|mark| self.mark(mark)).transpose();
         add("Preserved", "已保全", message.removed.as_ref().map(|removed| self.removal(removed)).transpose()?);
         add("Deleted", "删除时间", (message.deleted_ms > 0).then(|| self.time(message.deleted_ms)));
@@ -89,14 +94,19 @@ impl<'a> Wording<'a> {
             add("Poll option", "投票选项", Some(format!("{}. {option}{count}", at + 1)));
         }
         for vote in &message.votes {
-            let chosen: Vec<_> = vote.options.iter().map(|at| format!("{}. {}", at + 1, options.get(*at as usize).map_or("", String::as_str))).collect();
+            let chosen: Vec<_> = vote
+                .options
+                .iter()
+                .map(|at| format!("{}. {}", at + 1, options.get(*at as usize).map_or("", String::as_str)))
+                .collect();
             add("Vote", "投票", Some(format!("{}: {}{}", self.person(&vote.person)?, chosen.join(", "), vote.note)));
         }
         for button in actions.iter().flat_map(|actions| &actions.buttons) {
             add("Button", "按钮", Some(format!("{} ({})", button.label, button.id)));
         }
         for press in &message.presses {
-            let (person, time, values) = (self.person(&press.person)?, self.time(press.at_ms), serde_json::json!(press.values));
+            let (person, time, values) =
+                (self.person(&press.person)?, self.time(press.at_ms), serde_json::json!(press.values));
             add("Pressed by", "点击者", Some(format!("{person}, {time}: {} {values}", press.button)));
         }
         for reaction in &message.reactions {
