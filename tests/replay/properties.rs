@@ -664,6 +664,7 @@ fn indexes_agree(node: &Node, state: &State) {
         _ if matches!(key, Key::PendingPress(..) | Key::LastPress(..)) => None,
         // `polls::check` has the first, and the second is a number of messages.
         _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
+        _ if matches!(key, Key::ErasureTask(..)) => None,
         _ if *key == Key::ImportSite => None,
         // These two are log positions, not entries of an index.
         Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),

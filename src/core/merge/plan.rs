@@ -233,6 +233,8 @@ impl<'a> Reading<'a> {
         // A restore signs out only on its own side, other sites send their changes again, and an import is run again.
         let is_local = matches!(command, Command::NoteRestore(_) | Command::Site(_) | Command::ImportHistory(_));
         let adds_users = matches!(command, Command::CreateUser(_) | Command::CreateUsers(_));
+        // The active node's erasure job makes its own deletions.
+        let is_local = is_local || matches!(command, Command::Erasure(_));
         let named = if let Command::DeleteMessage(c) = &command { Some((ChannelId(c.channel), c.seq)) } else { None };
         self.command(Draft { header, actor: actor.clone(), command, place: None, seen }, applied)?;
         if replaced.is_some() {

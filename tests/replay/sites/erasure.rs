@@ -96,6 +96,7 @@ fn nothing_returns_from_sites_that_were_cut_off() {
 fn an_erasure_wins_on_either_side_of_a_fork_and_after_a_restore() {
     let mut fork = Site::founded();
     let (mia, channel) = (fork.user_id("mia"), fork.channel_id("general"));
+    fork.leave_traces(mia, channel, 3);
     let (mut erased, mut edited) = (fork.copy(1), fork.copy(2));
     erased.erase(mia);
     edited.leave_traces(mia, channel, 1);
@@ -107,8 +108,8 @@ fn an_erasure_wins_on_either_side_of_a_fork_and_after_a_restore() {
         }
         active.run_erasure();
         assert_eq!(active.marked_rows(), []);
+        assert!(!merge::has_open_conflicts(&active.node.view).unwrap());
     }
-    fork.leave_traces(mia, channel, 1);
     for command in manifest::read(&erased.node.view).unwrap().into_commands() {
         fork.ok(Actor::system(), command);
     }

@@ -90,6 +90,8 @@ def apps(team: Team) -> Steps:
     yield
     app.delete("app/channels/1/members/1")
     app.delete("app/users/1")
+    with if_available:
+        app.post("app/users/1/erasure", delete_messages=False)
     team.owner.delete(path)
 
 
