@@ -39,6 +39,8 @@ enum RetentionCommand {
     Set(SetArgs),
     /// Erase removed text from the disks of all nodes
     Scrub(super::scrub::ScrubArgs),
+    #[command(flatten)]
+    Erasure(super::erasure::ErasureCommand),
     /// Approve a request, in an organisation with only one administrator
     Approve {
         /// The ID of the request
@@ -96,6 +98,7 @@ pub(crate) fn run(global: &Global, args: &RetentionArgs, output: &Output) -> Res
         RetentionCommand::Status => show(&client.request_blocking(Method::GET, STATUS, None)?, output),
         RetentionCommand::Set(args) => set(&client.with_timeout(PREVIEW_TIMEOUT), args, output),
         RetentionCommand::Scrub(args) => super::scrub::run(global, args, output),
+        RetentionCommand::Erasure(command) => super::erasure::run(&client, command, output),
         RetentionCommand::Approve { id } => {
             let path = format!("/api/v1/admin/approvals/{id}/decision");
             output.show(&client.request_blocking(Method::POST, &path, Some(&json!({ "approve": true })))?, "Approved.")

@@ -1,5 +1,6 @@
 //! The jobs of retention, scrubbing and erasure.
 
+pub mod erasure;
 pub mod limits;
 pub mod retention;
 pub mod scrub;

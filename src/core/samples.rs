@@ -25,6 +25,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::compliance::samples::rows(),
         crate::retention::samples::rows(),
         crate::scrub::samples(),
+        crate::erasure::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),
         polls_and_preferences(),

@@ -202,6 +202,7 @@ fn put_off_samples() -> Vec<Command> {
     .chain(crate::replay::scheduled::samples(ID, OTHER))
     .chain([crate::replay::compliance::sample(), crate::replay::retention::sample()])
     .chain([holdfast::core::scrub::Action::Start(u64::MAX).into()])
+    .chain([crate::replay::erasure::sample()])
     .chain(crate::replay::polls::samples(ID))
     .chain(crate::replay::buttons::samples(ID))
     .chain([crate::replay::indexes::sample(), crate::replay::history::begin()])

@@ -208,6 +208,7 @@ const ACTS: Known = &[
             "export.download",
             "export.finish",
             "export.start",
+            "user.erase",
             "history.import",
             "history.import_finish",
         ],

@@ -278,6 +278,7 @@ impl Command {
             Self::Compliance(c) => c.facts(),
             Self::Retention(c) => c.facts(),
             Self::Scrub(_) => crate::scrub::FACTS,
+            Self::Erasure(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),
             Self::Site(c) => c.facts(),

@@ -9,6 +9,7 @@ mod branch;
 pub mod cells;
 pub mod commands;
 pub mod conflicts;
+mod erased;
 pub mod eviction;
 pub mod evidence;
 pub mod expiry;
