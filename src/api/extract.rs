@@ -17,7 +17,7 @@ use holdfast_services::auth::{Identity, authenticate};
 use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor};
 
 use super::consistency::check_current;
-use super::{ApiError, App};
+use super::{ApiError, App, admin_access};
 use crate::any_site::is_site_independent;
 use crate::limits;
 
@@ -94,7 +94,7 @@ fn is_json(headers: &HeaderMap) -> bool {
 }
 
 /// Too large, or the client went away in the middle.
-fn body_error(cause: &axum::Error, bytes_max: usize) -> ApiError {
+pub(crate) fn body_error(cause: &axum::Error, bytes_max: usize) -> ApiError {
     let mut source: Option<&dyn std::error::Error> = Some(cause);
     while let Some(error) = source {
         if error.is::<http_body_util::LengthLimitError>() {
@@ -264,6 +264,7 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Authed {
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         let user = AnyUser::from_request_parts(parts, state).await?;
         ApiError::unless_ready(&user.identity)?;
+        admin_access::require_if_administrative(state.as_ref(), parts, &user)?;
         Ok(Self(user))
     }
 }
@@ -307,8 +308,12 @@ async fn at_least(role: Role, parts: &mut Parts, app: &App) -> Result<Caller, Ap
     if parts.extensions.get::<AtMachine>().is_some() {
         return Ok(Caller::OPERATOR);
     }
-    let Authed(user) = Authed::from_request_parts(parts, app).await?;
-    if user.role() < role { Err(ApiError::forbidden()) } else { Ok(user.caller()) }
+    let user = AnyUser::from_request_parts(parts, app).await?;
+    ApiError::unless_ready(&user.identity)?;
+    if user.role() < role {
+        return Err(ApiError::forbidden());
+    }
+    admin_access::require(app, parts, &user).map(|()| user.caller())
 }
 
 /// The version that an edit is based on.

@@ -16,6 +16,7 @@ use holdfast_replication::Cluster;
 use holdfast_store::node::ProposeError;
 use tracing::Instrument as _;
 
+use super::admin_access::second_person;
 use super::consistency::{self, Consistency};
 use super::cors::{allow_origin, origin_allowed};
 use super::pass_through::Interrupted;
@@ -120,7 +121,7 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
     // Checks before a repair read all files or a whole channel.
     let may_grow = ["/api/v1/admin/", "/admin/v1/"].iter().any(|start| request.uri().path().starts_with(start));
     let answering = std::pin::pin!(
-        AssertUnwindSafe(super::turns::take(share, peer_forwarding::answer(app, request, next))).catch_unwind()
+        AssertUnwindSafe(super::turns::take(share, second_person::answer(app, request, next))).catch_unwind()
     );
     let answered = match may_grow {
         true => holdfast_base::deadline::timeout_without_progress(patience, answering).await,
@@ -144,7 +145,7 @@ fn seconds_for(rules: RouteRules, request: &Request) -> u64 {
     }
 }
 
-fn is_read(method: &Method) -> bool {
+pub(crate) fn is_read(method: &Method) -> bool {
     matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS)
 }
 

@@ -1,5 +1,6 @@
 //! The chat and account API, and the extractors and layers that the admin API shares. Thin: the rules are in `holdfast-core`.
 
+pub mod admin_access;
 mod any_site;
 pub mod audit_notes;
 mod consistency;
@@ -41,6 +42,7 @@ use holdfast_services::auth::passwords::{PasswordPolicy, Passwords};
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
 use holdfast_services::auth::sign_in_limit::SignInLimiter;
+use holdfast_services::auth::sign_in_rules;
 use holdfast_services::directory::Directories;
 use holdfast_services::files::{Files, ThreadFiles};
 use holdfast_services::gossip::{self, Gossip};
@@ -140,6 +142,10 @@ impl App {
     pub async fn act(&self, caller: Caller, command: Command) -> Result<Reply, ApiError> {
         // Neither the operator nor a stranger is a user: strangers need an invitation, or they are counted as they sign in.
         if caller.user().0 != 0 {
+            // An unattended page marks messages as read.
+            if !matches!(command, Command::MarkRead(_)) {
+                sign_in_rules::note_activity(&self.node, caller.session());
+            }
             // A scheduled message counts when it is scheduled.
             if matches!(
                 command,

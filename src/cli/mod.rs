@@ -16,6 +16,9 @@ mod config_check;
 pub(crate) mod directory;
 pub(crate) mod doctor;
 pub(crate) mod drill;
+mod duty;
+mod mlps;
+mod sign_in;
 pub(crate) mod export;
 pub(crate) mod feed;
 pub(crate) mod figures;
@@ -107,6 +110,12 @@ pub enum Command {
     Cluster(cluster::ClusterArgs),
     /// Manage several active sites: init, invite, join, link, zone, status
     Site(site::SiteArgs),
+    /// Separate the duties of administrators: list, assign, remove, on, off
+    Duty(duty::DutyArgs),
+    /// Manage the rules for passwords, locks and sessions: show, set, unlock
+    SignIn(sign_in::SignInArgs),
+    /// Check the settings against MLPS 2.0 level 3, or apply its preset
+    Mlps(mlps::MlpsArgs),
     /// Manage the change feed for archives and other systems: on, off, status, token, test
     Feed(feed::FeedArgs),
     /// Make the standby active, for example before maintenance
@@ -178,6 +187,9 @@ pub fn run() -> ExitCode {
         Command::Status(args) => status::run(&cli.global, &args, &output),
         Command::Figures(args) => figures::run(&cli.global, &args, &output),
         Command::Pair(args) => pair::run(&cli.global, &args, &output),
+        Command::Duty(args) => duty::run(&cli.global, &args, &output),
+        Command::SignIn(args) => sign_in::run(&cli.global, &args, &output),
+        Command::Mlps(args) => mlps::run(&cli.global, &args, &output),
         Command::Cluster(args) => cluster::run(&cli.global, &args, &output),
         Command::Feed(args) => feed::run(&cli.global, &args, &output),
         Command::Site(args) => site::run(&cli.global, &args, &output),
@@ -306,6 +318,8 @@ mod tests {
             include_str!("../../docs/BACKUPS.zh-CN.md"),
             include_str!("../../docs/PAIR.md"),
             include_str!("../../docs/PAIR.zh-CN.md"),
+            include_str!("../../docs/MLPS.md"),
+            include_str!("../../docs/MLPS.zh-CN.md"),
             include_str!("../../docs/FEED.md"),
             include_str!("../../docs/FEED.zh-CN.md"),
             include_str!("../../docs/SITE-LINKS.md"),

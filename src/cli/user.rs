@@ -179,11 +179,16 @@ pub(crate) fn run(global: &Global, args: &UserArgs, output: &Output) -> Result<(
 
 /// Deletes a part of the account that has this name.
 pub(super) fn take_away(client: &AdminClient, name: &str, part: &str) -> Result<(), CliError> {
+    let id = find_id(client, name)?;
+    Ok(client.request_blocking(Method::DELETE, &format!("/api/v1/users/{id}/{part}"), None).map(drop)?)
+}
+
+/// The ID of the account that has this name.
+pub(super) fn find_id(client: &AdminClient, name: &str) -> Result<String, CliError> {
     let all = client.request_blocking(Method::GET, USERS_PATH, None)?;
     let called = |name: &str| all["users"].as_array()?.iter().find(|user| user["name"] == name)?["id"].as_str();
     let id = called(name).or_else(|| called(&holdfast_core::text::sign_in_name(name)));
-    let id = id.ok_or_else(|| CliError::failed(format!("unknown user {name}: `holdfast user list` shows them")))?;
-    Ok(client.request_blocking(Method::DELETE, &format!("/api/v1/users/{id}/{part}"), None).map(drop)?)
+    id.map(str::to_owned).ok_or_else(|| CliError::failed(format!("unknown user {name}: `holdfast user list` shows them")))
 }
 
 fn set(body: &mut Value, key: &str, value: Option<String>) {

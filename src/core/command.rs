@@ -490,6 +490,9 @@ pub enum Command {
     /// Index the next rows of older data. Level 6.
     #[prost(message, tag = "188")]
     BuildIndexes(BuildIndexes),
+    /// Duties and sign-in rules. Level 6.
+    #[prost(message, tag = "195")]
+    Security(Box<crate::security::commands::SecurityCommand>),
     /// Change an approval, or record a step of an export. Level 6. Tags 190 and 191 belong to [`Via`].
     #[prost(message, tag = "192")]
     Compliance(Box<crate::compliance::commands::ComplianceCommand>),

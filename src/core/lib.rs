@@ -29,6 +29,7 @@ pub mod refusal;
 pub mod rows;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
+pub mod security;
 pub mod sites;
 pub mod text;
 pub mod updates;

@@ -230,6 +230,33 @@ pub const SITE_ROUNDS_RECENT: usize = 12;
 pub const SITE_SCOPES_LISTED_MAX: usize = 512;
 /// Milliseconds after which a heartbeat is logged although it changes nothing, so that every node knows of the contact.
 pub const SITE_NOTED_EVERY_MS: u64 = 60_000;
+
+/// The character classes that a password can be required to have.
+pub const PASSWORD_CLASSES: std::ops::RangeInclusive<u32> = 1..=4;
+/// The passwords that can be remembered. Each costs one hash at a password change.
+pub const PASSWORD_HISTORY: std::ops::RangeInclusive<u32> = 1..=5;
+/// The failures that can lock an account. Beyond them, sign-ins are throttled anyway.
+pub const LOCK_FAILURES: std::ops::RangeInclusive<u32> = 3..=10;
+/// The length of a lock or an idle time-out: up to a day.
+pub const SIGN_IN_RULE_MINUTES: std::ops::RangeInclusive<u32> = 1..=1_440;
+/// The age of a password or a log file: up to ten years.
+pub const SIGN_IN_RULE_DAYS: std::ops::RangeInclusive<u32> = 1..=3_650;
+/// The time after which an account is unused: longer than a holiday.
+pub const UNUSED_DAYS: std::ops::RangeInclusive<u32> = 30..=3_650;
+/// How often unused accounts are looked for.
+pub const UNUSED_CHECK_MS: u64 = 3_600_000;
+/// The longest gap between two such checks, or in a site's packets, that counts as regular: a long weekend.
+pub const UNUSED_GAP_MS_MAX: u64 = 3 * 86_400_000;
+/// The networks of the admin API.
+pub const ADMIN_NETWORKS_MAX: usize = 64;
+/// A session's activity is logged at most this often within one time-out.
+pub const IDLE_NOTES_PER_TIMEOUT: u64 = 10;
+/// The sessions or accounts that one command ends or disables.
+pub const SECURITY_BATCH_MAX: usize = 1_000;
+/// How long an owner's sign-in raises an alarm: a week, so that a weekly review sees it.
+pub const OWNER_ALARM_MS: u64 = 7 * 86_400_000;
+/// The text of an admin request that waits for approval. It fits settings with a CA certificate.
+pub const ADMIN_REQUEST_BYTES_MAX: usize = 32 * 1_024;
 /// Changes listed in the audit record of one packet. A first fill has many more.
 pub const SITE_AUDITED_CHANGES_MAX: usize = 500;
 /// Cells remembered for an awaited file. One that still refers to it is enough.

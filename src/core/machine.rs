@@ -101,6 +101,7 @@ impl Machine {
             ctx.id = sites::entry_id(before, site, ctx.id, ctx.actor, command)?;
         }
         let reply = self.rule(ctx, command)?;
+        crate::security::observe(ctx)?;
         if matches!(command, Command::Site(_)) {
             history::silence_received(ctx)?;
         }
@@ -248,6 +249,7 @@ impl Machine {
             Command::App(c) => crate::chat::apps::run(ctx, c),
             Command::Assistant(c) => crate::assistants::run(ctx, &mut self.sent, c),
             Command::OpenBot(c) => bots::set_open(ctx, *c),
+            Command::Security(c) => crate::security::run(ctx, c),
             Command::Feed(c) => crate::feed::run(ctx, c),
             Command::Site(c) => sites::run(ctx, &mut self.sent, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),

@@ -33,6 +33,7 @@ use super::rows::{Keywords, Press, PressResult, QueuedPress, Tally, Vote};
 use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
+use super::security::row::{AssignedDuty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules};
 use super::sites::row::{
     AwaitedFile, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer, SiteScope,
 };
@@ -562,6 +563,24 @@ records! {
     179 Case(channel: ChannelId) => Case = 1, Small, "cases", since 4;
     /// The waiting and assigned cases of a desk.
     180 QueuedCase(desk: u64, channel: ChannelId) => Reference, Small, "queued_cases", since 4;
+    /// Exists while duties are separated.
+    181 Separation => Reference, Small, "separation", since 5;
+    /// A user's duty.
+    182 Duty(user: UserId) => AssignedDuty = 1, Small, "duties", since 5;
+    /// The sign-in rules.
+    183 SignInRules => SignInRules = 1, Long, "sign_in_rules", since 5;
+    /// Since when they apply at this site.
+    184 SignInPeriods => SignInPeriods = 1, Small, "sign_in_periods", since 5;
+    /// A user's password changes.
+    185 PasswordHistory(user: UserId) => PasswordHistory = 1, Long, "password_histories", since 5;
+    /// An account's failed sign-ins.
+    186 SignInFailures(user: UserId) => SignInFailures = 1, Small, "sign_in_failures", since 5;
+    /// The time of a session's last recorded activity.
+    187 SessionActivity(session: SessionId) => Reference, Small, "session_activity", since 5;
+    /// When an account was created or enabled, or one of its sessions last ended.
+    188 LastUse(user: UserId) => Reference, Small, "last_uses", since 5;
+    /// When an owner last signed in with duties separated.
+    189 OwnerSignIn(user: UserId) => Reference, Small, "owner_sign_ins", since 5;
     /// A user group.
     190 UserGroup(id: u64) => UserGroup = 1, Long, "user_groups", since 5;
     /// The LDAP group that a user group follows.

@@ -281,6 +281,18 @@ refusal_codes! {
     TooManyApprovals = "too_many_approvals", 429, "You have made too many approval requests in the last three days.";
     /// A code that is wrong, or was used.
     FactorWrong = "second_factor_wrong", 403, "This code is incorrect or already used. Try the next one.";
+    /// Duties are separated, and the actor does not hold this one.
+    DutyRequired = "duty_required", 403, "Duties are separated, and this is not part of yours.";
+    /// The change would take over or disable the account of a duty's holder.
+    DutyHolderProtected = "duty_holder_protected", 403, "This account holds a duty. Remove the duty first, or use the command line on the server.";
+    /// The account cannot hold this duty.
+    DutyUnsuitable = "duty_unsuitable", 409, "A duty needs an enabled local account: an auditor for audit, an admin for the others.";
+    /// A duty that separation needs would have no holder.
+    DutyVacant = "duty_vacant", 409, "The system, security and audit duties each need a holder.";
+    /// The actor's address is outside the networks of the admin API.
+    NetworkNotAllowed = "network_not_allowed", 403, "The admin API is not available from your network.";
+    /// The new networks do not include the actor's address.
+    WouldLockOut = "would_lock_out", 409, "The allowed networks must include your own address.";
     /// No admin has turned them on.
     PhonesOff = "phones_off", 409, "Mobile notifications are turned off.";
     /// There is no `Site` row.

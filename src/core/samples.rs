@@ -22,6 +22,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::chat::user_groups::samples::rows(),
         crate::chat::history::samples::rows(),
         crate::feed::samples::rows(),
+        crate::security::samples::rows(),
         crate::compliance::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),

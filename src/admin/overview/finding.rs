@@ -39,7 +39,7 @@ pub(crate) enum FindingLevel {
 /// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
 /// `directory_account_refused`, `directory_failing`, `directory_held`, `directory_standby`, `directory_people` \[the directory\],
-/// `directory_status_hidden` \[the directory\],
+/// `directory_status_hidden` \[the directory\], `owner_signed_in` \[the owners\], `duty_vacant` \[the duties\],
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
@@ -215,6 +215,10 @@ pub enum FindingCode {
     MailFailing,
     /// It has refused those to some people.
     MailRefused,
+    /// Duties are separated, and an owner is or was recently signed in.
+    OwnerSignedIn,
+    /// Duties are separated, and a required one has no holder.
+    DutyVacant,
     /// Bots or outgoing webhooks have stopped, because the admin who set them up has lost access.
     IntegrationsPaused,
     /// Knowledge channels are not used, because the admin who published them has lost access.

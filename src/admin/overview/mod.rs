@@ -3,6 +3,7 @@
 
 mod cluster;
 mod data;
+mod duties;
 mod facts;
 mod finding;
 pub(crate) mod nodes;
@@ -66,7 +67,7 @@ pub(crate) struct Overview {
     /// What makes a new server a safe one.
     steps: Vec<FirstStep>,
     /// Whether every acknowledged message and every file is on both nodes of a pair, or on all voters of a cluster.
-    protected: bool,
+    pub(crate) protected: bool,
     /// How far the files are on both machines of a pair.
     files: holdfast_replication::PairFiles,
     /// In a pair, if not: since when, Unix milliseconds.
@@ -160,6 +161,11 @@ pub(crate) enum StepCode {
 }
 
 impl Overview {
+    /// When the newest backup was finished.
+    pub(crate) const fn last_backup_ms(&self) -> Option<u64> {
+        self.backups.last_ms
+    }
+
     /// How it stands now. `asked` is the address by which whoever asks came here.
     ///
     /// # Errors

@@ -148,7 +148,7 @@ fn follow(ctx: &mut Context<'_>, id: UserId, (link, told): (&Link, &Told)) -> Ru
     Ok((new, shut_out))
 }
 
-fn store(ctx: &mut Context<'_>, mut row: rows::User) -> Ruled<()> {
+pub(crate) fn store(ctx: &mut Context<'_>, mut row: rows::User) -> Ruled<()> {
     row.version += 1;
     ctx.events.push(Event::UserUpdated { user: pictures::user(&ctx.changes, &row)? });
     Ok(ctx.changes.put(Key::User(UserId(row.id)), row)?)

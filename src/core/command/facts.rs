@@ -275,6 +275,7 @@ impl Command {
             Self::DismissRestoreTask(c) => chat::restores::commands::dismiss(c),
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
+            Self::Security(c) => c.facts(),
             Self::Compliance(c) => c.facts(),
             Self::NoteSyslog(c) => chat::audit_log::commands::note_syslog(c),
             Self::UpdateCluster(c) => c.facts(),

@@ -51,6 +51,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::OwnDepartment(_) | K::BotReach(_) | K::ImportSite | K::Importing(_) => Shared(&[C::Setting]),
         K::Directory(_) => Shared(&[C::Directory]),
         K::Slash(_) => Shared(&[C::SlashCommand]),
+        K::Separation | K::Duty(_) | K::SignInRules => Shared(&[C::Setting]),
         K::Card(_) => Shared(&[C::Profile]),
         K::Status(_) => Shared(&[C::Status]),
         K::Picture(_) => Shared(&[C::Avatar, C::ChannelPicture]),
@@ -88,6 +89,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
         K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)),
         K::Syslog => Local(Compares(Function::Syslog)),
+        K::SignInPeriods | K::PasswordHistory(_) | K::SignInFailures(_) | K::SessionActivity(_) | K::LastUse(_)
+        | K::OwnerSignIn(_) => Local(Drill::NotNeeded),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
         K::SitePeer(_) => Local(Drill::Links),

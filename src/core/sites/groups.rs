@@ -1,4 +1,5 @@
-//! User groups, membership rules, the reach of bots and import marks as cells: one `Setting` per row, which version 0.2 stores and relays without showing.
+//! User groups, membership rules, the reach of bots, import marks, duties and sign-in rules as cells: one `Setting` per row,
+//! which version 0.2 stores and relays without showing.
 
 use bytes::Bytes;
 
@@ -11,6 +12,7 @@ use crate::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::rows::{CardText, Reference, Value};
+use crate::security::row::{AssignedDuty, SignInRules};
 use crate::view::View;
 
 const PREFIX: &str = "groups/";
@@ -23,6 +25,9 @@ pub(super) fn field(key: Key, value: &Value) -> Option<(Name, Bytes)> {
         (Key::GroupMember(id, user), Value::Reference(row)) => ("member", ORGANISATION, id, user.0, encode(&**row)),
         (Key::MemberRule(channel), Value::MemberRule(row)) => ("rule", channel.0, 0, 0, encode(&**row)),
         (Key::RuleMember(channel, user), Value::Reference(row)) => ("match", channel.0, 0, user.0, encode(&**row)),
+        (Key::Separation, Value::Reference(row)) => ("separation", ORGANISATION, 0, 0, encode(&**row)),
+        (Key::Duty(user), Value::AssignedDuty(row)) => ("duty", ORGANISATION, 0, user.0, encode(&**row)),
+        (Key::SignInRules, Value::SignInRules(row)) => ("sign_in", ORGANISATION, 0, 0, encode(&**row)),
         (Key::ImportSite, Value::Reference(row)) => ("import_site", ORGANISATION, 0, 0, encode(&**row)),
         (Key::Importing(channel), Value::Importing(row)) => ("importing", channel.0, 0, 0, encode(&**row)),
         (Key::BotReach(user), Value::Reference(row)) => ("bot_reach", ORGANISATION, 0, user.0, encode(&**row)),
@@ -43,6 +48,9 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
         "member" => Key::GroupMember(name.id, user),
         "rule" => Key::MemberRule(channel),
         "match" => Key::RuleMember(channel, user),
+        "separation" => Key::Separation,
+        "duty" => Key::Duty(user),
+        "sign_in" => Key::SignInRules,
         "import_site" => Key::ImportSite,
         "importing" => Key::Importing(channel),
         "bot_reach" => Key::BotReach(user),
@@ -58,12 +66,14 @@ pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> crate::chat::Rul
     let row = match key {
         Key::Importing(_) => decode::<crate::chat::history::row::Importing>(&value).map(Value::from),
         Key::UserGroup(_) => decode::<UserGroup>(&value).map(Value::from),
+        Key::Duty(_) => decode::<AssignedDuty>(&value).map(Value::from),
+        Key::SignInRules => decode::<SignInRules>(&value).map(Value::from),
         Key::GroupLink(_) => decode::<GroupLink>(&value).map(Value::from),
         Key::MemberRule(_) => decode::<MemberRule>(&value).map(Value::from),
         _ => decode::<Reference>(&value).map(Value::from),
     };
     match (ledger.set(key, row)?, key) {
-        (false, _) => Ok(()),
+        (false, _) | (true, Key::Separation | Key::Duty(_) | Key::SignInRules) => Ok(()),
         (true, Key::Importing(channel)) => crate::chat::channels::announce(ledger.ctx, channel),
         (true, _) => Ok(raise_revision(ledger.ctx)?),
     }

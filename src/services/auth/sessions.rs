@@ -9,6 +9,7 @@ use holdfast_core::chat::factors;
 use holdfast_core::ids::{SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
+use holdfast_core::security::{idle, passwords};
 use holdfast_core::view::{View, ViewError, ViewExt};
 
 /// A signed-in user and the session.
@@ -27,7 +28,7 @@ pub struct Identity {
 pub enum AuthError {
     /// No such token: never valid, or its session was ended.
     Unauthenticated,
-    /// The session is too old.
+    /// The session is too old, or idle.
     Expired,
     /// The account is disabled.
     Disabled,
@@ -57,10 +58,10 @@ pub(crate) fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<
     let session = view.row::<rows::Session>(Key::Session(id))?;
     // Whoever has the topic of a phone could work out its ticket.
     let session = session.filter(|session| !session.is_phone()).ok_or(AuthError::Unauthenticated)?;
-    if now_ms >= session.expires_ms {
+    if now_ms >= session.expires_ms || idle::is_idle(view, id, now_ms)? {
         return Err(AuthError::Expired);
     }
-    let user = view.row::<rows::User>(Key::User(UserId(session.user)))?.ok_or(AuthError::Unauthenticated)?;
+    let mut user = view.row::<rows::User>(Key::User(UserId(session.user)))?.ok_or(AuthError::Unauthenticated)?;
     if user.disabled {
         return Err(AuthError::Disabled);
     }
@@ -76,6 +77,10 @@ pub(crate) fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<
     }
     if holdfast_core::chat::apps::voids(view, &user, &session)? {
         return Err(AuthError::Unauthenticated);
+    }
+    // As of the sign-in, so that an expiry interrupts no session.
+    if passwords::is_expired(view, &user, session.created_ms)? {
+        Arc::make_mut(&mut user).must_change_password = true;
     }
     Ok(Identity { needs_factor: factors::is_needed(view, &user)?, user: with_rights(view, user)?, session })
 }

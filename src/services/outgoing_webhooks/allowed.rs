@@ -6,6 +6,8 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+use holdfast_core::security::networks::{self, is_in};
+
 /// Addresses at which something answers that trusts whoever reaches it: with the length of the prefix.
 const GUARDED: &[(IpAddr, u8)] = &[
     (IpAddr::V4(Ipv4Addr::new(127, 0, 0, 0)), 8),
@@ -98,25 +100,7 @@ fn host(text: &str) -> Option<String> {
 }
 
 fn network(text: &str) -> Option<Place> {
-    let (address, bits) = match text.split_once('/') {
-        Some((address, bits)) => (address.parse::<IpAddr>().ok()?, Some(bits.parse::<u8>().ok()?)),
-        None => (text.parse::<IpAddr>().ok()?, None),
-    };
-    let most = if address.is_ipv4() { 32 } else { 128 };
-    let bits = bits.unwrap_or(most);
-    (bits <= most).then_some(Place::Network(address, bits))
-}
-
-fn is_in(address: IpAddr, (network, bits): (IpAddr, u8)) -> bool {
-    let same = |a: u128, b: u128, length: u32| {
-        let rest = length.saturating_sub(bits.into());
-        a.checked_shr(rest).unwrap_or(0) == b.checked_shr(rest).unwrap_or(0)
-    };
-    match (address, network) {
-        (IpAddr::V4(a), IpAddr::V4(b)) => same(u32::from(a).into(), u32::from(b).into(), 32),
-        (IpAddr::V6(a), IpAddr::V6(b)) => same(a.into(), b.into(), 128),
-        _ => false,
-    }
+    networks::parse(text).map(|(address, bits)| Place::Network(address, bits))
 }
 
 /// The address that is reached in the end: some of IPv6 lead to one of IPv4.

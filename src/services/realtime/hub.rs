@@ -488,6 +488,17 @@ impl Hub {
         Ok(())
     }
 
+    /// Closes the sessions that have reached the idle time-out.
+    pub fn close_idle_sessions(&self, view: &impl View, now_ms: u64) -> Result<(), ViewError> {
+        let sessions: Vec<Arc<Session>> = self.state.lock().users.values().flatten().cloned().collect();
+        for session in sessions {
+            if holdfast_core::security::idle::is_idle(view, session.session, now_ms)? {
+                session.outbox.close(CloseReason::Unauthenticated);
+            }
+        }
+        Ok(())
+    }
+
     /// Closes every session.
     pub fn close_all(&self, reason: CloseReason) {
         // After a restart nobody would know what was held back.

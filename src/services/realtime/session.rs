@@ -34,7 +34,7 @@ use crate::actions::{ApiError, Caller, messages};
 use crate::auth::names::SignInNames;
 use crate::auth::send_limit::SendLimiter;
 use crate::auth::shares::{Party, Share, Shares};
-use crate::auth::{Identity, authenticate, signed_in};
+use crate::auth::{Identity, authenticate, sign_in_rules, signed_in};
 use crate::gossip::{Gossip, Typing};
 
 use crate::limits;
@@ -533,6 +533,7 @@ fn watch(context: &SessionContext, session: &Arc<Session>, people: &[UserId]) ->
 /// Proposes a change; the answer comes through the session's queue.
 fn propose(context: &SessionContext, session: &Arc<Session>, request: (Box<str>, Command)) {
     let (id, command) = request;
+    sign_in_rules::note_activity(&context.node, session.session);
     let pace = (context.hub.messages_per_minute(), now_ms());
     let is_message = matches!(command, Command::SendMessage(_));
     let taken = if is_message { context.sends.take_message(session.user, pace) } else { Ok(()) };

@@ -320,6 +320,7 @@ pub(crate) async fn rescue(
         if user.disabled || user.role() < Role::Admin {
             return Err(ApiError::forbidden());
         }
+        holdfast_api::admin_access::judge(&app, (&user, address), "/promotion", false)?;
         ApiError::unless_account_is_ready(
             user.must_change_password,
             factors::is_needed(app.node.projection(), &user)?,

@@ -47,7 +47,9 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
         holdfast_core::sites::admit_session(node.projection(), &identity.user, identity.session.id)?;
         ApiError::unless_ready(&identity)?;
         let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
-        Ok(Self(Authed(AnyUser { identity, address, is_visiting: false })))
+        let user = AnyUser { identity, address, is_visiting: false };
+        crate::admin_access::require_if_administrative(state.as_ref(), parts, &user)?;
+        Ok(Self(Authed(user)))
     }
 }
 

@@ -41,6 +41,12 @@ pub(crate) struct ServerInfo {
     contact: String,
     /// The fewest characters of a password.
     min_password_chars: usize,
+    /// How many of lower case, upper case, digits and other characters a new password needs. Absent: any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    password_classes: Option<u32>,
+    /// For how long failed sign-ins lock an account. Absent: they do not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lock_minutes: Option<u32>,
     /// The most bytes of a message.
     message_bytes_max: usize,
     /// People may sign in with the password of the company's directory.
@@ -81,6 +87,7 @@ pub(crate) struct NodeInfo {
 pub(crate) async fn server(State(app): State<App>) -> Result<axum::Json<ServerInfo>, ApiError> {
     let settings = app.node.projection().row::<rows::Settings>(Key::Settings)?;
     let set_up = settings.is_some();
+    let rules = holdfast_core::security::rules::of(app.node.projection())?;
     let settings = settings.unwrap_or_default();
     let locale = if set_up { settings.default_locale.clone() } else { "en".to_owned() };
     let (providers, others): (Vec<_>, Vec<_>) =
@@ -107,6 +114,8 @@ pub(crate) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
             .map(holdfast_base::tls::ServerTls::ca_fingerprint),
         contact: super::welcome::contact(app.node.projection())?,
         min_password_chars: app.password_policy.chars_min,
+        password_classes: (rules.password_classes > 0).then_some(rules.password_classes),
+        lock_minutes: (rules.lock_minutes > 0).then_some(rules.lock_minutes),
         message_bytes_max: limits::MESSAGE_BYTES_MAX,
         has_directory: !others.is_empty(),
         sign_in_providers: providers

@@ -9,7 +9,10 @@ use holdfast_core::ids::{SessionId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows;
+use holdfast_core::security::row::Duty;
+use holdfast_core::security::{duties, passwords, rules};
 use holdfast_core::view::ViewExt;
+use holdfast_services::auth::sign_in_rules;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -39,6 +42,20 @@ pub(crate) struct Me {
     pos: String,
     /// Nothing else can be done before a second factor is set up.
     second_factor_needed: bool,
+    /// The password must be changed because of its age. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    password_expired: bool,
+    /// Duties are separated. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    separation: bool,
+    /// The user's duty, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    duty: Option<Duty>,
+    /// The idle time-out, if there is one. See `POST /me/activity`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    idle_minutes: Option<u32>,
 }
 
 /// Oneself, the session and the settings.
@@ -46,14 +63,27 @@ pub(crate) struct Me {
     responses((status = 200, body = Me), (status = "4XX", body = Problem)))]
 pub(crate) async fn me(State(app): State<App>, user: AnyUser) -> Result<axum::Json<Me>, ApiError> {
     let pos = app.hub.pos().to_string();
-    let settings = app.node.projection().row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
+    let view = app.node.projection();
+    let settings = view.row::<rows::Settings>(Key::Settings)?.unwrap_or_default();
     Ok(axum::Json(Me {
-        user: pictures::user(app.node.projection(), &user.identity.user)?,
+        user: pictures::user(view, &user.identity.user)?,
         session: Session::of(&user.identity.session, user.session()),
         settings: Settings::from(&*settings),
         pos,
         second_factor_needed: user.identity.needs_factor,
+        password_expired: passwords::is_expired(view, &user.identity.user, user.identity.session.created_ms)?,
+        separation: duties::is_separated(view)?,
+        duty: duties::of(view, user.id())?,
+        idle_minutes: Some(rules::of(view)?.idle_minutes).filter(|minutes| *minutes > 0),
     }))
+}
+
+/// Postpones the idle time-out of this session. A client calls it on user input; reads do not count as activity.
+#[utoipa::path(post, path = "/me/activity", tag = "account", security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn note_activity(State(app): State<App>, user: Authed) -> StatusCode {
+    sign_in_rules::note_activity(&app.node, user.session());
+    StatusCode::NO_CONTENT
 }
 
 /// What one may change of oneself.
@@ -113,17 +143,18 @@ pub(crate) async fn change_password(
     if links::of(app.node.projection(), user.id())?.is_some() {
         return Err(Refusal::from(RefusalCode::PasswordInDirectory).into());
     }
+    sign_in_rules::check_complexity(&app.node, &body.new_password)?;
     let proofs = async {
-        proven(&app, (&row.username, body.current_password), user.address).await?;
-        // With a temporary password the session can do nothing else, and its sign-in has just used up the code.
+        let stored = proven(&app, (&row.username, body.current_password), user.address).await?;
+        // With a temporary or expired password the session can do nothing else, and its sign-in has just used up the code.
         if row.must_change_password {
-            return Ok(());
+            return Ok(stored);
         }
         ApiError::unless_ready(&user.identity)?;
-        super::two_factor::pass(&app, user.caller(), body.code.as_deref()).await
+        super::two_factor::pass(&app, user.caller(), body.code.as_deref()).await.map(|()| stored)
     };
     // 403, because 401 would tell the client that its session has ended.
-    audited(&app, (&row.username, user.address), proofs.await).map_err(|error| match error.code() {
+    let stored = audited(&app, (&row.username, user.address), proofs.await).map_err(|error| match error.code() {
         "login_failed" => {
             ApiError::new(StatusCode::FORBIDDEN, "login_failed", "Incorrect password.").with_field("current_password")
         }
@@ -133,6 +164,7 @@ pub(crate) async fn change_password(
         }
         _ => error,
     })?;
+    sign_in_rules::check_history(&app.node, &app.passwords, &stored, &body.new_password).await?;
     let command = Command::SetPassword(SetPassword {
         user: row.id,
         password_hash: app.passwords.hash(body.new_password).await?,

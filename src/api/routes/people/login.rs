@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use holdfast_base::clock::now_ms;
 use holdfast_base::ops::metrics;
 use holdfast_base::rate_limit::LoginDecision;
 use holdfast_base::tokens::{TokenKind, new_token, token_hash};
@@ -14,10 +15,12 @@ use holdfast_core::event::{Session, User};
 use holdfast_core::ids::{DirectoryId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
+use holdfast_core::security::{locks, passwords};
 use holdfast_core::view::ViewExt;
 use holdfast_services::actions::Caller;
 use holdfast_services::auth::names::SignInNames;
 use holdfast_services::auth::shares::{Party, Pool};
+use holdfast_services::auth::sign_in_rules;
 use holdfast_services::directory::provider::{ProviderLogin, ProviderStart};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -54,7 +57,8 @@ pub async fn sign_in(app: &App, who: (UserId, IpAddr), device: &str) -> Result<S
     let reply = app.act(Caller::signing_in(user, address), command).await?;
     let session = expect_reply!(reply, Reply::Session(session) => session)?;
     let row = app.node.projection().row::<rows::User>(Key::User(user))?.ok_or_else(ApiError::not_found)?;
-    let user = pictures::user(app.node.projection(), &row)?;
+    let mut user = pictures::user(app.node.projection(), &row)?;
+    user.must_change_password |= passwords::is_expired(app.node.projection(), &row, session.created_ms)?;
     Ok(SignedIn { token, session, user })
 }
 
@@ -120,8 +124,11 @@ pub fn audited<T>(app: &App, (username, address): (&str, IpAddr), outcome: Resul
     // Being asked for a code is a step of every such sign-in, and what the server cannot judge is no failure of the user.
     if is_locked_out || error.is_refusal() && error.code() != "second_factor_required" {
         // Never the name as typed: it may be a password.
-        let user = app.names.find(app.node.projection(), username)?.map_or(0, |user| user.id);
-        app.audit_notes.sign_in_failed((user, address), is_locked_out);
+        let user = app.names.find(app.node.projection(), username)?;
+        app.audit_notes.sign_in_failed((user.as_ref().map_or(0, |user| user.id), address), is_locked_out);
+        if let Some(user) = user.filter(|_| matches!(error.code(), "login_failed" | "second_factor_wrong")) {
+            sign_in_rules::count_failure(&app.node, &user);
+        }
     }
     outcome
 }
@@ -183,7 +190,10 @@ pub async fn proven(
     let verdict = app.passwords.verify(password, hash).await;
     drop(turn);
     let verdict = verdict.inspect_err(|_| app.limiter.abandoned(&name, address))?;
-    let Some(user) = user.filter(|_| verdict.correct) else {
+    // A lock looks like a wrong password, so it reveals neither the account nor whether a guess was right.
+    let id = UserId(user.as_ref().map_or(0, |user| user.id));
+    let is_locked = locks::locked_until(app.node.projection(), id, now_ms())?.is_some();
+    let Some(user) = user.filter(|_| verdict.correct && !is_locked) else {
         metrics::login_failure("bad_credentials");
         return Err(ApiError::login_failed());
     };

@@ -22,6 +22,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(account::me, account::update_me))
         .routes(routes!(account::change_password))
+        .routes(routes!(account::note_activity))
         .routes(routes!(account::sessions))
         .routes(routes!(account::revoke_session))
         .routes(routes!(users::list, users::create))
