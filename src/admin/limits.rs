@@ -183,6 +183,8 @@ pub const FEED_POLL: Duration = Duration::from_millis(100);
 pub const FEED_TRIM_EVERY: Duration = Duration::from_secs(60);
 /// The lag of the feed's broker that raises an alarm.
 pub const FEED_BEHIND_SECONDS: u64 = 60;
+/// The oldest backup that the MLPS checklist accepts: a daily one, with a day to spare.
+pub(crate) const MLPS_BACKUP_AGE_MS_MAX: u64 = 2 * 86_400_000;
 /// Above this many log entries a second, pushing the feed gives way to the chat.
 pub const FEED_BURST_PER_SECOND: f64 = 20_000.0;
 /// Its pause between two pages then.

@@ -65,5 +65,8 @@ pub(crate) fn run(global: &Global, args: &DutyArgs, output: &Output) -> Result<(
     });
     let vacant = duties["vacant"].as_array().into_iter().flatten().map(|duty| vec![text(duty), "(vacant)".to_owned()]);
     let state = if duties["separation"] == true { "on" } else { "off" };
-    output.show(&duties, &format!("Separation of duties is {state}.\n{}", table(&holders.chain(vacant).collect::<Vec<_>>())))
+    output.show(
+        &duties,
+        &format!("Separation of duties is {state}.\n{}", table(&holders.chain(vacant).collect::<Vec<_>>())),
+    )
 }

@@ -31,6 +31,7 @@ pub(crate) fn run(global: &Global, args: &MlpsArgs, output: &Output) -> Result<(
     };
     let report = AdminClient::new(&global.data).request_blocking(method, path, None)?;
     let checks = report["checks"].as_array().into_iter().flatten();
-    let rows: Vec<_> = checks.map(|check| ["state", "code", "detail"].map(|field| text(&check[field])).to_vec()).collect();
+    let rows: Vec<_> =
+        checks.map(|check| ["state", "code", "detail"].map(|field| text(&check[field])).to_vec()).collect();
     output.show(&report, &table(&rows))
 }

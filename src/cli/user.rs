@@ -188,7 +188,8 @@ pub(super) fn find_id(client: &AdminClient, name: &str) -> Result<String, CliErr
     let all = client.request_blocking(Method::GET, USERS_PATH, None)?;
     let called = |name: &str| all["users"].as_array()?.iter().find(|user| user["name"] == name)?["id"].as_str();
     let id = called(name).or_else(|| called(&holdfast_core::text::sign_in_name(name)));
-    id.map(str::to_owned).ok_or_else(|| CliError::failed(format!("unknown user {name}: `holdfast user list` shows them")))
+    id.map(str::to_owned)
+        .ok_or_else(|| CliError::failed(format!("unknown user {name}: `holdfast user list` shows them")))
 }
 
 fn set(body: &mut Value, key: &str, value: Option<String>) {

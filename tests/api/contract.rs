@@ -441,7 +441,7 @@ async fn queries_are_read_strictly() {
 async fn every_answer_says_which_request_it_is_for_and_is_not_stored() {
     let (mut server, owner, places) = start().await;
     let mut seen = BTreeSet::new();
-    for route in all().into_iter().filter(|route| !route.restarts()) {
+    for route in all().into_iter().filter(|route| !route.disrupts()) {
         let answer = owner.api.send(places.call(&route)).await;
         let id = answer.header("x-request-id").to_owned();
         assert!(!id.is_empty() && seen.insert(id), "a request id of its own: {answer}");

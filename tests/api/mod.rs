@@ -40,6 +40,8 @@ mod openapi;
 mod outgoing;
 mod overview;
 mod passwords;
+mod duties;
+mod sign_in_rules;
 mod people;
 mod pictures;
 mod polls;

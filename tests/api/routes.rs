@@ -5,6 +5,7 @@ mod apps;
 mod assistants;
 mod exports;
 mod imports;
+mod security;
 mod sites;
 
 use std::collections::BTreeSet;
@@ -51,9 +52,9 @@ impl Route {
         format!("{} /api/v1{}", self.method, self.path)
     }
 
-    /// Whether a single server restarts when an admin calls it.
-    pub(crate) fn restarts(&self) -> bool {
-        (self.method, self.path) == ("POST", "/admin/cluster")
+    /// Whether an admin's call disrupts later ones: a single server restarts, or the admin needs a second factor.
+    pub(crate) fn disrupts(&self) -> bool {
+        matches!((self.method, self.path), ("POST", "/admin/cluster" | "/admin/mlps/preset"))
     }
 }
 
@@ -164,6 +165,7 @@ pub(crate) fn all() -> Vec<Route> {
         safety(),
         cluster(),
         imports::routes(),
+        security::routes(),
         sites::routes(),
         apps::routes(),
         exports::routes(),

@@ -38,7 +38,7 @@ fn call(method: &str, path: &str, body: Value) -> Call {
 async fn the_operator_may_do_what_admins_may_and_is_nobody_else() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let places = Places::make(&owner).await;
-    for route in all().into_iter().filter(|route| !route.restarts()) {
+    for route in all().into_iter().filter(|route| !route.disrupts()) {
         let answer = ask(&server, places.call(&route)).await;
         match route.who {
             Who::Anyone => {}

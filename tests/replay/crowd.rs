@@ -187,6 +187,7 @@ impl Crowd {
             }
             1..=14 => vec![self.message(step, view)],
             16 | 17 if step.c & 7 >= 6 => super::apps::commands(step, (self.bob(), sixteen(self.fresh())), view),
+            18 | 19 if step.gap % 8 == 6 && step.c & 3 == 0 => vec![super::payloads::security::sample()],
             18 | 19 if step.gap % 8 == 3 => vec![super::user_groups::random(step, pick(&self.users, step.a), view)],
             18 | 19 if step.gap % 8 == 5 && step.c & 3 == 0 => {
                 vec![[super::compliance::sample(), super::history::begin()][usize::from(step.c & 4 == 0)].clone()]

@@ -2,6 +2,7 @@
 //! of the fixture is never changed; `UPDATE_GOLDEN=1` only adds lines for commands that are new.
 
 mod actions;
+pub(crate) mod security;
 mod released;
 
 use bytes::Bytes;
@@ -200,6 +201,7 @@ fn put_off_samples() -> Vec<Command> {
     ]
     .into_iter()
     .chain(crate::replay::scheduled::samples(ID, OTHER))
+    .chain([security::sample()])
     .chain([crate::replay::compliance::sample()])
     .chain(crate::replay::polls::samples(ID))
     .chain(crate::replay::buttons::samples(ID))

@@ -663,6 +663,7 @@ fn indexes_agree(node: &Node, state: &State) {
         // `buttons::check` has these.
         _ if matches!(key, Key::PendingPress(..) | Key::LastPress(..)) => None,
         // `polls::check` has the first, and the second is a number of messages.
+        _ if matches!(key, Key::LastUse(_)) => None,
         _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
         _ if *key == Key::ImportSite => None,
         // These two are log positions, not entries of an index.

@@ -49,13 +49,18 @@ impl Export {
 impl Server {
     /// An admin whom no other account has created.
     pub(crate) async fn independent_admin(&self) -> Person {
-        let created = self.command(&["user", "add", "second", "--role", "admin", "--json"]).run().await.json();
+        self.independent_user("second", "admin").await
+    }
+
+    /// A user whom the operator has created.
+    pub(crate) async fn independent_user(&self, name: &str, role: &str) -> Person {
+        let created = self.command(&["user", "add", name, "--role", role, "--json"]).run().await.json();
         let (api, password) = (self.api(), created["password"].as_str().unwrap());
-        let admin = Person::from_answer(&api, &log_in(&api, "second", password).await.expect(200));
+        let user = Person::from_answer(&api, &log_in(&api, name, password).await.expect(200));
         let changed =
-            admin.api.post("/me/password", json!({"current_password": password, "new_password": PASSWORD})).await;
+            user.api.post("/me/password", json!({"current_password": password, "new_password": PASSWORD})).await;
         assert!(changed.status < 300, "{changed}");
-        admin
+        user
     }
 
     /// Runs `holdfast export`.

@@ -21,7 +21,8 @@ pub(super) fn findings(view: &dyn View, now_ms: u64) -> Result<Vec<Finding>, Vie
     }
     let vacant: Vec<&str> = duties::vacant(view)?.into_iter().map(Duty::name).collect();
     if !vacant.is_empty() {
-        let text = format!("These duties have no holder: {}. Run `holdfast duty assign` on the server.", vacant.join(", "));
+        let text =
+            format!("These duties have no holder: {}. Run `holdfast duty assign` on the server.", vacant.join(", "));
         found.push(Finding::new(FindingCode::DutyVacant, text).about(vacant));
     }
     Ok(found)

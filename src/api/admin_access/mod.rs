@@ -46,14 +46,15 @@ pub fn judge(app: &App, (user, address): (&User, IpAddr), route: &str, is_read: 
     }
     let refusal = || ApiError::from(Refusal::from(RefusalCode::DutyRequired));
     let (held, is_owner) = (duties::of(view, UserId(user.id))?, user.role() == Role::Owner);
-    let (duty, is_sensitive) = match table::classify(route).filter(|_| is_owner || held.is_some()).ok_or_else(refusal)? {
-        Class::Common => return Ok(Permission::Alone),
-        Class::Overview(_) if is_read => return Ok(Permission::Alone),
-        Class::Routine if is_owner => return Ok(Permission::Alone),
-        Class::Routine => (Duty::System, false),
-        Class::Normal(duty) => (duty, false),
-        Class::Sensitive(duty) | Class::Overview(duty) => (duty, true),
-    };
+    let (duty, is_sensitive) =
+        match table::classify(route).filter(|_| is_owner || held.is_some()).ok_or_else(refusal)? {
+            Class::Common => return Ok(Permission::Alone),
+            Class::Overview(_) if is_read => return Ok(Permission::Alone),
+            Class::Routine if is_owner => return Ok(Permission::Alone),
+            Class::Routine => (Duty::System, false),
+            Class::Normal(duty) => (duty, false),
+            Class::Sensitive(duty) | Class::Overview(duty) => (duty, true),
+        };
     let oversees = matches!(duty, Duty::System | Duty::Security) && (is_owner || is_read && held == Some(Duty::Audit));
     if held != Some(duty) && !oversees {
         return Err(refusal().with_detail(format!("This requires the {} duty.", duty.name())));
@@ -81,8 +82,12 @@ pub(crate) fn require(app: &App, parts: &Parts, user: &AnyUser) -> Result<(), Ap
     {
         return Ok(());
     }
-    Err(ApiError::new(StatusCode::FORBIDDEN, "second_person_required", "A second person must approve this change first.")
-        .with_hint("ask with POST /admin/duties/requests, and repeat this request once it is approved"))
+    Err(ApiError::new(
+        StatusCode::FORBIDDEN,
+        "second_person_required",
+        "A second person must approve this change first.",
+    )
+    .with_hint("ask with POST /admin/duties/requests, and repeat this request once it is approved"))
 }
 
 /// The same for routes that take any user and leave the role to their rule: those below `/admin`, and changes to another user's profile.

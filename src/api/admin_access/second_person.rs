@@ -23,7 +23,18 @@ use crate::{ApiError, App, limits};
 
 /// The fields of admin requests that hold secrets.
 const SECRET_FIELDS: &[&str] = &[
-    "access_key", "chain_pem", "client_key_pem", "credentials", "file", "files", "key", "key_pem", "password", "private_key", "secret", "sentinel_password",
+    "access_key",
+    "chain_pem",
+    "client_key_pem",
+    "credentials",
+    "file",
+    "files",
+    "key",
+    "key_pem",
+    "password",
+    "private_key",
+    "secret",
+    "sentinel_password",
 ];
 
 /// Marks a request whose approval has been used up.

@@ -12,7 +12,9 @@ use super::passwords::Passwords;
 use crate::actions::ApiError;
 
 fn refuse_password(code: &'static str, detail: impl Into<String>) -> ApiError {
-    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, "Choose another password.").with_detail(detail).with_field("password")
+    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, "Choose another password.")
+        .with_detail(detail)
+        .with_field("password")
 }
 
 /// Refuses a new password with too few character classes.

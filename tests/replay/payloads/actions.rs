@@ -52,6 +52,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
         ("site_resend", Action::Resend(Resend { site: 2, row: 300 })),
     ];
     let mut all = Vec::from(of_sites.map(|(name, action)| (name, Command::from(action))));
+    all.extend(super::security::actions(ID));
     all.extend(crate::replay::compliance::actions(ID));
     all.extend([
         ("feed_token", feed::row::Action::SetToken(sixteen()).into()),

@@ -11,6 +11,7 @@ mod oracle;
 mod parts;
 mod polls;
 mod revocations;
+mod security;
 mod traps;
 mod user_groups;
 mod world;

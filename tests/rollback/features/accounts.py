@@ -127,4 +127,14 @@ def imports(team: Team) -> Steps:
     team.owner.delete("admin/people/import/result")
 
 
-FEATURES = [users, sessions, invitations, two_factor, two_factor_policy, profiles, statuses, phones, imports]
+def duties(team: Team) -> Steps:
+    user = team.add_user()
+    team.owner.patch(f"users/{user.id}", role="auditor")
+    team.owner.put(f"admin/duties/holders/{user.id}", duty="audit")
+    team.owner.put("admin/sign-in", team.owner.get("admin/sign-in")["version"], password_days=90, unused_days=90)
+    yield
+    team.owner.delete(f"admin/sign-in/locks/{user.id}")
+    team.owner.put(f"admin/duties/holders/{user.id}", duty=None)
+
+
+FEATURES = [duties, users, sessions, invitations, two_factor, two_factor_policy, profiles, statuses, phones, imports]

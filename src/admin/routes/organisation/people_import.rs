@@ -211,6 +211,13 @@ fn read(app: &App, caller: Caller, body: &PeopleImport, people_max: usize) -> Re
     if body.role >= Role::Admin && acting < Role::Owner {
         return Err(ApiError::forbidden());
     }
+    if body.existing == Some(ExistingAccounts::NewPassword)
+        && !caller.is_operator()
+        && holdfast_core::security::duties::is_separated(view)?
+    {
+        let detail = "Duties are separated: reset each password with a second person, or import on the server.";
+        return Err(ApiError::forbidden().with_detail(detail));
+    }
     for id in &body.channel_ids {
         let row = view.row::<rows::Channel>(Key::Channel(*id))?.ok_or_else(|| refused(RefusalCode::ChannelNotFound))?;
         holdfast_core::access::Seat::find(view, &row, (caller.user(), acting))?.add().map_err(refused)?;

@@ -1,0 +1,21 @@
+//! The routes of duties, sign-in rules and the MLPS preset.
+
+use serde_json::json;
+
+use super::{Route, Who, route, versioned, with_body};
+
+pub(super) fn routes() -> Vec<Route> {
+    use Who::{Admin, Auditor, Guest};
+    vec![
+        route("POST", "/me/activity", Guest),
+        route("GET", "/admin/duties", Auditor),
+        with_body("PUT", "/admin/duties/holders/{user_id}", Admin, json!({"duty": "audit"})),
+        with_body("PUT", "/admin/duties/separation", Admin, json!({"on": false})),
+        with_body("POST", "/admin/duties/requests", Admin, json!({"method": "GET", "path": "/x", "body": {}, "reason": "x"})),
+        route("GET", "/admin/sign-in", Auditor),
+        versioned(with_body("PUT", "/admin/sign-in", Admin, json!({"log_days": 190, "admin_networks": []}))),
+        route("DELETE", "/admin/sign-in/locks/{user_id}", Admin),
+        route("GET", "/admin/mlps", Auditor),
+        route("POST", "/admin/mlps/preset", Admin),
+    ]
+}
