@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::output::table;
+use super::retention::items;
 use super::site::show::text;
 use super::user::find_id;
 use super::{CliError, Global, Output};
@@ -59,11 +60,11 @@ pub(crate) fn run(global: &Global, args: &DutyArgs, output: &Output) -> Result<(
         DutyCommand::On => put("separation", json!({ "on": true })),
         DutyCommand::Off => put("separation", json!({ "on": false })),
     }?;
-    let holders = duties["holders"].as_array().into_iter().flatten().map(|holder| {
+    let holders = items(&duties["holders"]).iter().map(|holder| {
         let note = if holder["active"] == true { "" } else { " (inactive: disabled, in a directory, or another role)" };
         vec![text(&holder["duty"]), text(&holder["username"]) + note]
     });
-    let vacant = duties["vacant"].as_array().into_iter().flatten().map(|duty| vec![text(duty), "(vacant)".to_owned()]);
+    let vacant = items(&duties["vacant"]).iter().map(|duty| vec![text(duty), "(vacant)".to_owned()]);
     let state = if duties["separation"] == true { "on" } else { "off" };
     output.show(
         &duties,

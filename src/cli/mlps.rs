@@ -5,6 +5,7 @@ use hyper::Method;
 
 use super::admin_client::AdminClient;
 use super::output::table;
+use super::retention::items;
 use super::site::show::text;
 use super::{CliError, Global, Output};
 
@@ -30,7 +31,7 @@ pub(crate) fn run(global: &Global, args: &MlpsArgs, output: &Output) -> Result<(
         MlpsCommand::Apply => (Method::POST, "/api/v1/admin/mlps/preset"),
     };
     let report = AdminClient::new(&global.data).request_blocking(method, path, None)?;
-    let checks = report["checks"].as_array().into_iter().flatten();
+    let checks = items(&report["checks"]).iter();
     let rows: Vec<_> =
         checks.map(|check| ["state", "code", "detail"].map(|field| text(&check[field])).to_vec()).collect();
     output.show(&report, &table(&rows))

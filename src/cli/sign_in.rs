@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::output::table;
+use super::retention::items;
 use super::site::show::text;
 use super::user::find_id;
 use super::{CliError, Global, Output};
@@ -108,6 +109,6 @@ fn describe(settings: &Value) -> String {
         };
         vec![name.replace('_', "-"), shown]
     });
-    let locked = settings["locked"].as_array().into_iter().flatten();
+    let locked = items(&settings["locked"]).iter();
     table(&rules.chain(locked.map(|user| vec!["locked".to_owned(), text(&user["username"])])).collect::<Vec<_>>())
 }

@@ -36,9 +36,11 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(holdfast_admin::takeover::keep(&app)),
         Box::pin(app.assistants.run()),
         recheck_sessions(&app),
+        Box::pin(holdfast_compliance::sign_in::run(&app, &app.data)),
         Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
         gossip::exchange(&app),
         Box::pin(indexes::build_when_due(&app)),
+        Box::pin(holdfast_compliance::retention::run(&app)),
         raise_rules(&app.node)
     );
 }

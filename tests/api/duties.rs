@@ -16,7 +16,8 @@ fn admin_routes() -> impl Iterator<Item = Route> {
 fn every_admin_route_belongs_to_a_duty() {
     let document = serde_json::to_value(holdfast::api::openapi()).unwrap();
     let described = operations(&document).into_iter().map(|(_, path, _)| path.replace("/api/v1", ""));
-    let paths = described.filter(|path| path.starts_with("/admin/")).chain(admin_routes().map(|route| route.path.to_owned()));
+    let paths =
+        described.filter(|path| path.starts_with("/admin/")).chain(admin_routes().map(|route| route.path.to_owned()));
     assert_eq!(paths.filter(|path| classify(path).is_none()).collect::<Vec<_>>(), [""; 0]);
     assert_eq!(classify("/admin/backups-of-tomorrow"), None);
 }
@@ -25,9 +26,14 @@ fn every_admin_route_belongs_to_a_duty() {
 async fn separated() -> (Server, Person, [Person; 4]) {
     let (server, owner) = Server::start_set_up(Options::plain()).await;
     owner.api.put("/admin/duties/separation", json!({"on": true})).await.refused(409, "duty_vacant");
-    owner.api.put(&format!("/admin/duties/holders/{}", owner.id), json!({"duty": "system"})).await.refused(409, "duty_unsuitable");
+    owner
+        .api
+        .put(&format!("/admin/duties/holders/{}", owner.id), json!({"duty": "system"}))
+        .await
+        .refused(409, "duty_unsuitable");
     let holder = async |duty: &str| {
-        let person = server.independent_user(&format!("{duty}1"), if duty == "audit" { "auditor" } else { "admin" }).await;
+        let person =
+            server.independent_user(&format!("{duty}1"), if duty == "audit" { "auditor" } else { "admin" }).await;
         server.command(&["duty", "assign", &person.username, duty]).run().await.expect(0);
         person
     };
@@ -37,7 +43,9 @@ async fn separated() -> (Server, Person, [Person; 4]) {
 }
 
 async fn decide(by: &Person, approval: &Value) -> Answer {
-    by.api.post(&format!("/admin/approvals/{}/decision", approval["id"].as_str().unwrap()), json!({"approve": true})).await
+    by.api
+        .post(&format!("/admin/approvals/{}/decision", approval["id"].as_str().unwrap()), json!({"approve": true}))
+        .await
 }
 
 /// Has a request approved that is refused before. Returns it.
@@ -68,7 +76,8 @@ async fn each_duty_has_its_routes_and_an_admin_without_one_has_none() {
             person.api.get(path).await.expect(status);
         }
     }
-    for (by, of, status) in [(&system, &system, 200), (&system, &places.victim, 403), (&security, &places.victim, 200)] {
+    for (by, of, status) in [(&system, &system, 200), (&system, &places.victim, 403), (&security, &places.victim, 200)]
+    {
         by.api.patch(&format!("/users/{}/card", of.id), 1, json!({"department": "Board"})).await.expect(status);
     }
     owner.api.post("/invites", json!({"role": "admin"})).await.refused(403, "second_person_required");
@@ -116,7 +125,9 @@ async fn an_approval_allows_one_exact_change_and_never_the_takeover_of_a_holder(
 
     App::enrol(&audit).await;
     let account = format!("/users/{}", audit.id);
-    for (by, method, part, body) in [(&owner, "POST", "password", password), (&security, "DELETE", "second-factor", json!({}))] {
+    for (by, method, part, body) in
+        [(&owner, "POST", "password", password), (&security, "DELETE", "second-factor", json!({}))]
+    {
         let call = approved(by, &system, method, &format!("{account}/{part}"), body).await;
         by.api.send(call).await.refused(403, "duty_holder_protected");
     }
@@ -124,7 +135,9 @@ async fn an_approval_allows_one_exact_change_and_never_the_takeover_of_a_holder(
     for change in [json!({"role": "bot"}), json!({"disabled": true})] {
         security.api.patch(&account, &version, change).await.refused(403, "duty_holder_protected");
     }
-    let removal = approved(&security, &system, "PUT", &format!("/admin/duties/holders/{}", audit.id), json!({"duty": null})).await;
+    let removal =
+        approved(&security, &system, "PUT", &format!("/admin/duties/holders/{}", audit.id), json!({"duty": null}))
+            .await;
     security.api.send(removal).await.refused(409, "duty_vacant");
 
     approved(&security, &system, "PUT", "/admin/duties/separation", json!({"on": true})).await;

@@ -2,8 +2,8 @@
 //! of the fixture is never changed; `UPDATE_GOLDEN=1` only adds lines for commands that are new.
 
 mod actions;
-pub(crate) mod security;
 mod released;
+pub(crate) mod security;
 
 use bytes::Bytes;
 use data_encoding::HEXLOWER;

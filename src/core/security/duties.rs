@@ -69,7 +69,9 @@ pub fn of(view: &dyn View, user: UserId) -> Read<Option<Duty>> {
 /// All users with an assigned duty.
 pub fn holders(view: &dyn View) -> Read<Vec<Holder>> {
     let rows = view.scan(Key::Duty(UserId(0))..=Key::Duty(UserId(u64::MAX)), Direction::Up, usize::MAX)?;
-    rows.iter().filter_map(|(key, _)| if let Key::Duty(id) = key { holder(view, *id).transpose() } else { None }).collect()
+    rows.iter()
+        .filter_map(|(key, _)| if let Key::Duty(id) = key { holder(view, *id).transpose() } else { None })
+        .collect()
 }
 
 /// The duties that separation needs and nobody can exercise.
@@ -99,7 +101,10 @@ pub(crate) fn require(ctx: &Context<'_>, duty: Duty) -> Ruled<()> {
     if !networks::admits_actor(&*super::rules::of(&ctx.changes)?, ctx.actor) {
         return Err(RefusalCode::NetworkNotAllowed.into());
     }
-    if !ctx.actor.is_operator() && is_separated(&ctx.changes)? && of(&ctx.changes, UserId(ctx.actor.user))? != Some(duty) {
+    if !ctx.actor.is_operator()
+        && is_separated(&ctx.changes)?
+        && of(&ctx.changes, UserId(ctx.actor.user))? != Some(duty)
+    {
         return Err(RefusalCode::DutyRequired.into());
     }
     Ok(())
@@ -118,7 +123,8 @@ pub(super) fn assign(ctx: &mut Context<'_>, AssignDuty { user, duty }: AssignDut
     require_policy_rights(ctx)?;
     let id = UserId(user);
     let account = ctx.changes.row::<User>(Key::User(id))?.ok_or(RefusalCode::UserNotFound)?;
-    let (old, new) = (of(&ctx.changes, id)?, duty.map(Duty::try_from).transpose().map_err(|_| RefusalCode::InvalidCommand)?);
+    let (old, new) =
+        (of(&ctx.changes, id)?, duty.map(Duty::try_from).transpose().map_err(|_| RefusalCode::InvalidCommand)?);
     if let Some(duty) = new {
         require_sites_ready(&ctx.changes)?;
         if !suits(&ctx.changes, &account, duty)? {
@@ -128,7 +134,10 @@ pub(super) fn assign(ctx: &mut Context<'_>, AssignDuty { user, duty }: AssignDut
     } else {
         remove(ctx, Key::Duty(id))?;
     }
-    if !ctx.actor.is_operator() && is_separated(&ctx.changes)? && vacant(&ctx.changes)?.iter().any(|duty| Some(*duty) == old) {
+    if !ctx.actor.is_operator()
+        && is_separated(&ctx.changes)?
+        && vacant(&ctx.changes)?.iter().any(|duty| Some(*duty) == old)
+    {
         return Err(RefusalCode::DutyVacant.into());
     }
     let [before, after] = [old, new].map(|duty| Some(json!({ "username": account.username, "duty": duty })));

@@ -29,7 +29,8 @@ pub fn is_idle(view: &dyn View, session: SessionId, now_ms: u64) -> Read<bool> {
 /// Whether activity in a session has to be logged. It never revives one that has timed out.
 pub fn is_note_due(view: &dyn View, session: SessionId, now_ms: u64) -> Read<bool> {
     let measured = measure(view, session, now_ms)?;
-    Ok(measured.is_some_and(|(idle_ms, timeout_ms)| (timeout_ms / IDLE_NOTES_PER_TIMEOUT..timeout_ms).contains(&idle_ms)))
+    Ok(measured
+        .is_some_and(|(idle_ms, timeout_ms)| (timeout_ms / IDLE_NOTES_PER_TIMEOUT..timeout_ms).contains(&idle_ms)))
 }
 
 /// The first idle sessions that were opened at this site. The others may be active at theirs.

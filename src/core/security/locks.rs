@@ -53,14 +53,24 @@ pub(super) fn count_failure(ctx: &mut Context<'_>, id: UserId) -> Ruled<()> {
     let count = recent_failures(&ctx.changes, id, now_ms)?.map_or(0, |(count, _)| count) + 1;
     ctx.changes.put(Key::SignInFailures(id), SignInFailures { count, last_ms: ctx.now_ms })?;
     if locked_until(&ctx.changes, id, now_ms)?.is_some() {
-        ctx.audit(Act { action: "user.lock", kind: "user", target: id.0, before: None, after: Some(audit::user(&user)) });
+        ctx.audit(Act {
+            action: "user.lock",
+            kind: "user",
+            target: id.0,
+            before: None,
+            after: Some(audit::user(&user)),
+        });
     }
     Ok(())
 }
 
 /// Resets the count. A sign-in at another site does not end a lock here.
 pub(super) fn note_success(ctx: &mut Context<'_>, user: UserId) -> Read<()> {
-    if locked_until(&ctx.changes, user, ctx.now_ms)?.is_none() { remove(ctx, Key::SignInFailures(user)) } else { Ok(()) }
+    if locked_until(&ctx.changes, user, ctx.now_ms)?.is_none() {
+        remove(ctx, Key::SignInFailures(user))
+    } else {
+        Ok(())
+    }
 }
 
 pub(super) fn unlock(ctx: &mut Context<'_>, id: UserId) -> Ruled<()> {

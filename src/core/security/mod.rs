@@ -23,7 +23,6 @@ use crate::view::{View, ViewExt, Write};
 use commands::{Action, SecurityCommand};
 
 const MINUTE_MS: u64 = 60_000;
-const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 
 pub(crate) fn run(ctx: &mut Context<'_>, command: &SecurityCommand) -> Ruled<Reply> {
     ctx.require_fourth_rules()?;

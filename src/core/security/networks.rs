@@ -35,9 +35,15 @@ pub fn is_in(address: IpAddr, (network, bits): (IpAddr, u8)) -> bool {
 #[must_use]
 pub fn admits(rules: &SignInRules, address: IpAddr) -> bool {
     rules.admin_networks.is_empty()
-        || rules.admin_networks.iter().filter_map(|text| parse(text)).any(|network| is_in(address.to_canonical(), network))
+        || rules
+            .admin_networks
+            .iter()
+            .filter_map(|text| parse(text))
+            .any(|network| is_in(address.to_canonical(), network))
 }
 
 pub(super) fn admits_actor(rules: &SignInRules, actor: &Actor) -> bool {
-    rules.admin_networks.is_empty() || actor.is_operator() || actor.address.parse().is_ok_and(|address| admits(rules, address))
+    rules.admin_networks.is_empty()
+        || actor.is_operator()
+        || actor.address.parse().is_ok_and(|address| admits(rules, address))
 }

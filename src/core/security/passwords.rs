@@ -1,10 +1,11 @@
 //! The complexity, age and history of local passwords. Hashes are compared before the log.
 
 use super::row::PasswordHistory;
-use super::{DAY_MS, remove, rules};
+use super::{remove, rules};
 use crate::chat::Context;
 use crate::ids::UserId;
 use crate::keys::Key;
+use crate::limits::DAY_MS;
 use crate::rows::{Role, Secret, User};
 use crate::sites::Read;
 use crate::text;
@@ -13,7 +14,8 @@ use crate::view::{View, ViewExt};
 /// How many of lower case, upper case, digits and other characters a password has.
 #[must_use]
 pub fn count_classes(password: &str) -> u32 {
-    let class = |c: char| [c.is_lowercase(), c.is_uppercase(), c.is_ascii_digit()].iter().take_while(|is| !**is).count();
+    let class =
+        |c: char| [c.is_lowercase(), c.is_uppercase(), c.is_ascii_digit()].iter().take_while(|is| !**is).count();
     text::password(password).chars().fold(0_u8, |seen, c| seen | (1 << class(c))).count_ones()
 }
 

@@ -64,7 +64,10 @@ impl SignInRules {
             ("log_days", self.log_days, limits::SIGN_IN_RULE_DAYS),
         ] {
             if value != 0 && !range.contains(&value) {
-                return Err((field, format!("{field} must be from {} to {}, or 0 for off", range.start(), range.end())));
+                return Err((
+                    field,
+                    format!("{field} must be from {} to {}, or 0 for off", range.start(), range.end()),
+                ));
             }
         }
         if (self.lock_failures == 0) != (self.lock_minutes == 0) {

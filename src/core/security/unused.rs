@@ -6,12 +6,12 @@
 use serde_json::json;
 
 use super::row::SignInPeriods;
-use super::{DAY_MS, is_person, rules, stored_ms};
+use super::{is_person, rules, stored_ms};
 use crate::audit::Act;
 use crate::chat::{Context, Ruled, links, sessions, users};
 use crate::ids::{SessionId, UserId};
 use crate::keys::Key;
-use crate::limits::{SECURITY_BATCH_MAX, UNUSED_CHECK_MS, UNUSED_GAP_MS_MAX};
+use crate::limits::{DAY_MS, SECURITY_BATCH_MAX, UNUSED_CHECK_MS, UNUSED_GAP_MS_MAX};
 use crate::rows::{Reference, Role, User};
 use crate::sites::{self, Read, zones};
 use crate::view::{View, ViewExt};

@@ -1,7 +1,9 @@
 //! Sign-in rules over time, and duties, at several sites.
 
 use holdfast::core::chat::Reply;
-use holdfast::core::command::{Actor, Command, CreateSession, LinkAccounts, Linking, NewUser, RevokeSession, SetDirectory, SetPassword};
+use holdfast::core::command::{
+    Actor, Command, CreateSession, LinkAccounts, Linking, NewUser, RevokeSession, SetDirectory, SetPassword,
+};
 use holdfast::core::event::Event;
 use holdfast::core::ids::{SessionId, UserId};
 use holdfast::core::refusal::RefusalCode;
@@ -9,6 +11,8 @@ use holdfast::core::rows::{DirectorySettings, Role, Secret};
 use holdfast::core::security::commands::{Action, AssignDuty, Candidates};
 use holdfast::core::security::row::{Duty, SignInRules};
 use holdfast::core::security::{duties, idle, locks, passwords, unused};
+use holdfast::core::sites::name::Kind;
+use holdfast::core::sites::profile::{self, Profile};
 
 use super::traps::{converge, pass, three};
 use super::world::{Site, by, message, sixteen};
@@ -16,12 +20,17 @@ use super::world::{Site, by, message, sixteen};
 const MINUTE_MS: u64 = 60_000;
 const DAY_MS: u64 = 86_400_000;
 
-/// Three sites with the preset's rules, Mia, and a channel of hers.
+/// Three sites with the preset's rules, which are refused while one site is too old; Mia, and a channel of hers.
 fn with_rules(last_is_branch: bool) -> ([Site; 3], u64, u64) {
     let (mut sites, mia, general) = three(last_is_branch);
     let update = Action::UpdateRules(SignInRules { version: 1, unused_days: 30, ..SignInRules::MLPS });
-    READY
-    sites[0].admin(update);
+    for annexes in [false, true] {
+        let published = Profile { annexes, addresses: vec!["https://second.example".into()], ..Profile::default() };
+        sites[1].ok(Actor::system(), profile::action(Kind::SiteProfile, 0, &published));
+        converge(&mut sites);
+        let refusal = sites[0].run(Actor::operator(), update.clone()).outcome.err().map(|refusal| refusal.code);
+        assert_eq!(refusal, (!annexes).then_some(RefusalCode::SiteTooOld));
+    }
     converge(&mut sites);
     (sites, mia, general)
 }
@@ -33,8 +42,11 @@ fn create(site: &mut Site, name: &str, role: Role) -> u64 {
 }
 
 fn sign_in(site: &mut Site, user: u64) -> SessionId {
-    let new = CreateSession { user, token_hash: sixteen(site.node.now_ms + site.node.index), ..CreateSession::default() };
-    let Ok(Reply::Session(session)) = site.ok(by(user), Command::CreateSession(new)).outcome else { panic!("no session") };
+    let new =
+        CreateSession { user, token_hash: sixteen(site.node.now_ms + site.node.index), ..CreateSession::default() };
+    let Ok(Reply::Session(session)) = site.ok(by(user), Command::CreateSession(new)).outcome else {
+        panic!("no session")
+    };
     session.id
 }
 
@@ -63,12 +75,17 @@ fn sessions_locks_and_passwords_end_on_time() {
     let ended = sites[0].ok(Actor::system(), Action::EndIdle(Candidates { ids: vec![busy.0, quiet.0] }));
     assert_eq!(ended.events, [Event::SessionEnded { user: UserId(mia), session: quiet }]);
 
-    let is_expired = |site: &Site, user| passwords::is_expired(&site.node.view, &site.user(user).unwrap(), site.node.now_ms).unwrap();
+    let is_expired = |site: &Site, user| {
+        passwords::is_expired(&site.node.view, &site.user(user).unwrap(), site.node.now_ms).unwrap()
+    };
     pass(&mut sites, 89 * DAY_MS);
     assert!(!is_expired(&sites[1], mia));
     pass(&mut sites, DAY_MS);
     assert_eq!([mia, bot].map(|user| is_expired(&sites[1], user)), [true, false]);
-    sites[2].ok(by(mia), Command::SetPassword(SetPassword { user: mia, password_hash: "new".into(), ..SetPassword::default() }));
+    sites[2].ok(
+        by(mia),
+        Command::SetPassword(SetPassword { user: mia, password_hash: "new".into(), ..SetPassword::default() }),
+    );
     converge(&mut sites);
     assert!(!is_expired(&sites[1], mia));
 }
@@ -76,7 +93,8 @@ fn sessions_locks_and_passwords_end_on_time() {
 #[test]
 fn an_account_is_not_unused_because_of_a_clock_a_silent_site_or_work_elsewhere() {
     let (mut sites, mia, general) = with_rules(true);
-    let [absent, bot, owner] = [("absent", Role::Member), ("robot", Role::Bot), ("spare", Role::Owner)].map(|(name, role)| create(&mut sites[0], name, role));
+    let [absent, bot, owner] = [("absent", Role::Member), ("robot", Role::Bot), ("spare", Role::Owner)]
+        .map(|(name, role)| create(&mut sites[0], name, role));
     let mut disabled_after = |steps: u64, step_days: u64, is_linked: bool| {
         for _ in 0..steps {
             pass(&mut sites, step_days * DAY_MS);
@@ -114,8 +132,17 @@ fn concurrent_assignments_leave_one_duty_and_every_site_protects_its_holder() {
     converge(&mut sites);
     assert!(sites.iter().all(|site| duties::of(&site.node.view, UserId(user)).unwrap() == Some(Duty::Compliance)));
 
-    let new = SetDirectory { settings: Some(DirectorySettings::default()), secret: Some(Secret::text("x")), ..SetDirectory::default() };
-    let Ok(Reply::Directory(id)) = sites[2].admin(Command::SetDirectory(new.into())).outcome else { panic!("no directory") };
+    let new = SetDirectory {
+        settings: Some(DirectorySettings::default()),
+        secret: Some(Secret::text("x")),
+        ..SetDirectory::default()
+    };
+    let Ok(Reply::Directory(id)) = sites[2].admin(Command::SetDirectory(new.into())).outcome else {
+        panic!("no directory")
+    };
     let link = LinkAccounts { directory: id.0, accounts: vec![Linking { user, person: "person".into() }] };
-    assert_eq!(sites[2].run(by(owner), Command::LinkAccounts(link)).outcome.unwrap_err().code, RefusalCode::DutyHolderProtected);
+    assert_eq!(
+        sites[2].run(by(owner), Command::LinkAccounts(link)).outcome.unwrap_err().code,
+        RefusalCode::DutyHolderProtected
+    );
 }

@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use holdfast_api::admin_access::second_person;
 use holdfast_api::extract::{Admin, Auditor, Json, Place};
 use holdfast_api::{ApiError, App, Problem};
-use holdfast_core::compliance::row::Terms;
+use holdfast_core::compliance::terms::Terms;
 use holdfast_core::ids::UserId;
 use holdfast_core::security::commands::{Action, AssignDuty};
 use holdfast_core::security::duties::{self, Holder};
@@ -50,7 +50,11 @@ fn describe(app: &App) -> Result<axum::Json<Duties>, ApiError> {
         duty,
         active: is_active,
     });
-    Ok(axum::Json(Duties { separation: duties::is_separated(view)?, holders: holders.collect(), vacant: duties::vacant(view)? }))
+    Ok(axum::Json(Duties {
+        separation: duties::is_separated(view)?,
+        holders: holders.collect(),
+        vacant: duties::vacant(view)?,
+    }))
 }
 
 /// Who holds which duty.
@@ -132,5 +136,6 @@ pub(crate) async fn request(
         return Err(ApiError::invalid_body("path must start with / and omit /api/v1".to_owned()).with_field("path"));
     }
     let request = second_person::describe(&body.method, &body.path, body.body.into());
-    approvals::request(&app, caller, &body.reason, Terms::AdminRequest(request)).await
+    let approval = approvals::request(&app, caller, &body.reason, Some(Terms::AdminRequest(request))).await?;
+    Ok((StatusCode::CREATED, axum::Json(approval)))
 }

@@ -35,7 +35,10 @@ async fn build_report(app: &AdminState) -> Result<axum::Json<MlpsReport>, ApiErr
 /// Which requirements of MLPS 2.0 level 3 this node meets.
 #[utoipa::path(get, path = "/admin/mlps", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = MlpsReport), (status = "4XX", body = Problem)))]
-pub(crate) async fn report(State(app): State<AdminState>, _auditor: Auditor) -> Result<axum::Json<MlpsReport>, ApiError> {
+pub(crate) async fn report(
+    State(app): State<AdminState>,
+    _auditor: Auditor,
+) -> Result<axum::Json<MlpsReport>, ApiError> {
     build_report(&app).await
 }
 
@@ -43,12 +46,16 @@ pub(crate) async fn report(State(app): State<AdminState>, _auditor: Auditor) -> 
 /// vacant. It relaxes nothing, and can be repeated.
 #[utoipa::path(post, path = "/admin/mlps/preset", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = MlpsReport), (status = "4XX", body = Problem)))]
-pub(crate) async fn apply(State(app): State<AdminState>, Admin(caller): Admin) -> Result<axum::Json<MlpsReport>, ApiError> {
+pub(crate) async fn apply(
+    State(app): State<AdminState>,
+    Admin(caller): Admin,
+) -> Result<axum::Json<MlpsReport>, ApiError> {
     let view = app.node.projection();
     let tightened = rules::of(view)?.tightened(&SignInRules::MLPS);
     app.act(caller, Action::UpdateRules(tightened).into()).await?;
     let mut required = (*factors::rules(view)?).clone();
-    let missing: Vec<i32> = ADMIN_ROLES.into_iter().map(i32::from).filter(|role| !required.roles.contains(role)).collect();
+    let missing: Vec<i32> =
+        ADMIN_ROLES.into_iter().map(i32::from).filter(|role| !required.roles.contains(role)).collect();
     if !missing.is_empty() {
         required.roles.extend(missing);
         required.roles.sort_unstable();

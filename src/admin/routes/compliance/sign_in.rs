@@ -56,7 +56,10 @@ fn describe(app: &App, caller: Caller) -> Result<axum::Json<SignInSettings>, Api
 /// The sign-in rules and the locked accounts.
 #[utoipa::path(get, path = "/admin/sign-in", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = SignInSettings), (status = "4XX", body = Problem)))]
-pub(crate) async fn get(State(app): State<App>, Auditor(caller): Auditor) -> Result<axum::Json<SignInSettings>, ApiError> {
+pub(crate) async fn get(
+    State(app): State<App>,
+    Auditor(caller): Auditor,
+) -> Result<axum::Json<SignInSettings>, ApiError> {
     app.look(move |app| describe(app, caller)).await
 }
 
@@ -72,12 +75,17 @@ pub(crate) async fn update(
 ) -> Result<axum::Json<SignInSettings>, ApiError> {
     body.check().map_err(|(field, reason)| ApiError::invalid_body(reason).with_field(field))?;
     let version = version.unwrap_or(rules::of(app.node.projection())?.version);
-    app.change((caller, Action::UpdateRules(SignInRules { version, ..body }).into()), move |app| describe(app, caller)).await
+    app.change((caller, Action::UpdateRules(SignInRules { version, ..body }).into()), move |app| describe(app, caller))
+        .await
 }
 
 /// Unlocks an account at this site.
 #[utoipa::path(delete, path = "/admin/sign-in/locks/{user_id}", tag = "admin", params(("user_id" = String, Path)),
     security(("bearer" = [])), responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn unlock(State(app): State<App>, Admin(caller): Admin, Place(user): Place<UserId>) -> Result<StatusCode, ApiError> {
+pub(crate) async fn unlock(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(user): Place<UserId>,
+) -> Result<StatusCode, ApiError> {
     app.act(caller, Action::Unlock(user.0).into()).await.map(|_| StatusCode::NO_CONTENT)
 }

@@ -60,19 +60,42 @@ fn check_rules(app: &AdminState) -> Result<Vec<MlpsCheck>, ApiError> {
     let current = rules::of(view)?;
     let tightened = current.tightened(&preset);
     let meets = |field: fn(&SignInRules) -> u32| field(&current) == field(&tightened);
-    let shortest_prefix = current.admin_networks.iter().filter_map(|text| networks::parse(text)).map(|(_, bits)| bits).min();
+    let shortest_prefix =
+        current.admin_networks.iter().filter_map(|text| networks::parse(text)).map(|(_, bits)| bits).min();
     let keeps_logs = meets(|rules| rules.log_days) && log_files::keep(&app.data, current.log_days).is_ok()
         || app.insight.loaded.config.logging.files_max >= preset.log_days as usize;
     Ok(vec![
-        check("password_complexity", meets(|rules| rules.password_classes), format!("Needs {} character classes in new passwords.", preset.password_classes)),
-        check("password_age", meets(|rules| rules.password_days), format!("Needs a maximum password age of {} days.", preset.password_days)),
-        check("password_history", meets(|rules| rules.password_history), format!("Needs the last {} passwords to be refused.", preset.password_history)),
-        check("lockout", meets(|rules| rules.lock_failures) && meets(|rules| rules.lock_minutes),
-            format!("Needs a lock of {} minutes after {} failures.", preset.lock_minutes, preset.lock_failures)),
-        check("idle_timeout", meets(|rules| rules.idle_minutes), format!("Needs an idle time-out of {} minutes.", preset.idle_minutes)),
+        check(
+            "password_complexity",
+            meets(|rules| rules.password_classes),
+            format!("Needs {} character classes in new passwords.", preset.password_classes),
+        ),
+        check(
+            "password_age",
+            meets(|rules| rules.password_days),
+            format!("Needs a maximum password age of {} days.", preset.password_days),
+        ),
+        check(
+            "password_history",
+            meets(|rules| rules.password_history),
+            format!("Needs the last {} passwords to be refused.", preset.password_history),
+        ),
+        check(
+            "lockout",
+            meets(|rules| rules.lock_failures) && meets(|rules| rules.lock_minutes),
+            format!("Needs a lock of {} minutes after {} failures.", preset.lock_minutes, preset.lock_failures),
+        ),
+        check(
+            "idle_timeout",
+            meets(|rules| rules.idle_minutes),
+            format!("Needs an idle time-out of {} minutes.", preset.idle_minutes),
+        ),
         check("admin_networks", shortest_prefix > Some(0), "Needs a list of networks for the console and admin API."),
-        check("unused_accounts", meets(|rules| rules.unused_days) && unused::can_judge(view, now_ms())?,
-            format!("Needs disabling after {} days, and recent contact with all other sites.", preset.unused_days)),
+        check(
+            "unused_accounts",
+            meets(|rules| rules.unused_days) && unused::can_judge(view, now_ms())?,
+            format!("Needs disabling after {} days, and recent contact with all other sites.", preset.unused_days),
+        ),
         check("log_days", keeps_logs, format!("Needs this node to keep its log files for {} days.", preset.log_days)),
     ])
 }
@@ -129,6 +152,10 @@ fn check_server(app: &AdminState, overview: &Overview) -> Result<Vec<MlpsCheck>,
         check("virus_scanner", has_scanner, "Needs files.virus_scanner on this node, with no failed scans."),
         check("backups", has_backup, "Needs working backups outside the data disk, the last one within two days."),
         check("redundancy", overview.protected, "Needs a pair or a cluster that is in sync."),
-        check("commercial_cryptography", false, "Holdfast has no SM2, SM3 or SM4. They need a gateway or other products."),
+        check(
+            "commercial_cryptography",
+            false,
+            "Holdfast has no SM2, SM3 or SM4. They need a gateway or other products.",
+        ),
     ])
 }

@@ -1,0 +1,6 @@
+//! The jobs of retention, scrubbing and erasure.
+
+pub mod limits;
+pub mod log_files;
+pub mod retention;
+pub mod sign_in;
