@@ -5,9 +5,10 @@ pub mod table;
 
 use std::net::IpAddr;
 
-use axum::extract::{MatchedPath, OriginalUri};
+use axum::extract::MatchedPath;
 use axum::http::StatusCode;
 use axum::http::request::Parts;
+use axum::http::uri::PathAndQuery;
 use holdfast_core::ids::UserId;
 use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{Role, User};
@@ -66,10 +67,10 @@ fn route(parts: &Parts) -> &str {
     parts.extensions.get::<MatchedPath>().and_then(|path| path.as_str().strip_prefix(API_PREFIX)).unwrap_or_default()
 }
 
-/// The request's path and query, below the API's prefix.
+/// The request's path and query, below the API's prefix. A layer sees that prefix; an extractor does not.
 fn target(parts: &Parts) -> &str {
-    let uri = parts.extensions.get::<OriginalUri>().map_or(&parts.uri, |original| &original.0);
-    uri.path_and_query().and_then(|path| path.as_str().strip_prefix(API_PREFIX)).unwrap_or_default()
+    let path = parts.uri.path_and_query().map_or("", PathAndQuery::as_str);
+    path.strip_prefix(API_PREFIX).unwrap_or(path)
 }
 
 /// Refuses an admin request that the user may not make, or not alone.
