@@ -18,6 +18,7 @@ mod discovery;
 pub(crate) mod doctor;
 pub(crate) mod drill;
 mod erasure;
+mod duty;
 pub(crate) mod export;
 pub(crate) mod feed;
 pub(crate) mod figures;
@@ -27,12 +28,14 @@ pub(crate) mod log;
 mod log_messages;
 pub(crate) mod media;
 mod members;
+mod mlps;
 mod output;
 pub mod pair;
 pub(crate) mod promote;
 pub mod repository;
 pub(crate) mod restore;
 pub(crate) mod serve;
+mod sign_in;
 pub(crate) mod site;
 pub(crate) mod status;
 pub(crate) mod user;
@@ -112,6 +115,12 @@ pub enum Command {
     Cluster(cluster::ClusterArgs),
     /// Manage several active sites: init, invite, join, link, zone, status
     Site(site::SiteArgs),
+    /// Separate the duties of administrators: list, assign, remove, on, off
+    Duty(duty::DutyArgs),
+    /// Manage the rules for passwords, locks and sessions: show, set, unlock
+    SignIn(sign_in::SignInArgs),
+    /// Check the settings against MLPS 2.0 level 3, or apply its preset
+    Mlps(mlps::MlpsArgs),
     /// Manage the change feed for archives and other systems: on, off, status, token, test
     Feed(feed::FeedArgs),
     /// Make the standby active, for example before maintenance
@@ -187,6 +196,9 @@ pub fn run() -> ExitCode {
         Command::Status(args) => status::run(&cli.global, &args, &output),
         Command::Figures(args) => figures::run(&cli.global, &args, &output),
         Command::Pair(args) => pair::run(&cli.global, &args, &output),
+        Command::Duty(args) => duty::run(&cli.global, &args, &output),
+        Command::SignIn(args) => sign_in::run(&cli.global, &args, &output),
+        Command::Mlps(args) => mlps::run(&cli.global, &args, &output),
         Command::Cluster(args) => cluster::run(&cli.global, &args, &output),
         Command::Feed(args) => feed::run(&cli.global, &args, &output),
         Command::Site(args) => site::run(&cli.global, &args, &output),
@@ -317,6 +329,8 @@ mod tests {
             include_str!("../../docs/BACKUPS.zh-CN.md"),
             include_str!("../../docs/PAIR.md"),
             include_str!("../../docs/PAIR.zh-CN.md"),
+            include_str!("../../docs/MLPS.md"),
+            include_str!("../../docs/MLPS.zh-CN.md"),
             include_str!("../../docs/FEED.md"),
             include_str!("../../docs/FEED.zh-CN.md"),
             include_str!("../../docs/SITE-LINKS.md"),

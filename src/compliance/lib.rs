@@ -2,5 +2,7 @@
 
 pub mod erasure;
 pub mod limits;
+pub mod log_files;
 pub mod retention;
 pub mod scrub;
+pub mod sign_in;

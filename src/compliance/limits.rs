@@ -1,5 +1,7 @@
 //! The bounds of this crate.
 
+/// How often the job of the sign-in rules runs. An idle WebSocket stays open for at most this long after its time-out.
+pub(crate) const SIGN_IN_JOB_SECONDS: u64 = 10;
 /// How often the retention job looks for work.
 pub(crate) const RETENTION_POLL_MS: u64 = 500;
 /// The pause after a failed run, so that a full disk is not scanned again and again.

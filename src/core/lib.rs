@@ -32,6 +32,7 @@ pub mod rows;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
 pub mod scrub;
+pub mod security;
 pub mod sites;
 pub mod text;
 pub mod updates;

@@ -102,6 +102,7 @@ impl Machine {
         }
         let reply = self.rule(ctx, command)?;
         crate::erasure::guard(ctx, command)?;
+        crate::security::observe(ctx)?;
         if matches!(command, Command::Site(_)) {
             history::silence_received(ctx)?;
         }
@@ -257,6 +258,7 @@ impl Machine {
             Command::App(c) => crate::chat::apps::run(ctx, c),
             Command::Assistant(c) => crate::assistants::run(ctx, &mut self.sent, c),
             Command::OpenBot(c) => bots::set_open(ctx, *c),
+            Command::Security(c) => crate::security::run(ctx, c),
             Command::Feed(c) => crate::feed::run(ctx, c),
             Command::Site(c) => sites::run(ctx, &mut self.sent, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),

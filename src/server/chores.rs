@@ -36,6 +36,7 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(holdfast_admin::takeover::keep(&app)),
         Box::pin(app.assistants.run()),
         recheck_sessions(&app),
+        Box::pin(holdfast_compliance::sign_in::run(&app, &app.data)),
         Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
         Box::pin(holdfast_compliance::erasure::run(&app)),
         gossip::exchange(&app),

@@ -16,6 +16,7 @@ mod contract;
 mod devices;
 mod discovery;
 mod disk;
+mod duties;
 mod events;
 mod extras;
 pub(crate) mod feed;
@@ -52,6 +53,7 @@ mod roles;
 mod routes;
 mod rude;
 mod sending;
+mod sign_in_rules;
 mod upkeep;
 
 mod scheduled;

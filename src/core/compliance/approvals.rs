@@ -20,6 +20,7 @@ use crate::keys::Key;
 use crate::limits::{APPROVAL_MS, APPROVAL_REASON_CHARS_MAX, APPROVALS_LISTED_MAX, APPROVALS_PER_ADMIN_MAX};
 use crate::refusal::{RefusalCode, at_most};
 use crate::rows::{Role, User};
+use crate::security::admin_requests::{self, Part};
 use crate::view::{Direction, View, ViewError, ViewExt};
 
 /// An approval that exists.
@@ -55,7 +56,7 @@ fn acting_admin(ctx: &Context<'_>, subject: ApprovalSubject) -> Ruled<u64> {
     }
 }
 
-fn store(ctx: &mut Context<'_>, action: &str, row: Approval) -> Ruled<()> {
+pub(crate) fn store(ctx: &mut Context<'_>, action: &str, row: Approval) -> Ruled<()> {
     let after = json!({ "subject": row.subject(), "reason": row.reason, "requester_id": UserId(row.requester) });
     let after = crate::audit::grown(after, "terms", row.terms.as_ref().map(Terms::audited));
     ctx.audit(Act { action, kind: "approval", target: row.id, before: None, after: Some(after) });
@@ -64,6 +65,7 @@ fn store(ctx: &mut Context<'_>, action: &str, row: Approval) -> Ruled<()> {
 
 pub(super) fn request(ctx: &mut Context<'_>, request: &ApprovalRequest) -> Ruled<Reply> {
     let requester = acting_admin(ctx, request.subject())?;
+    admin_requests::require(&ctx.changes, requester, Part::Request, request.subject())?;
     at_most(request.reason.chars().count(), APPROVAL_REASON_CHARS_MAX, "characters")?;
     let subject = request.terms.as_ref().map_or(ApprovalSubject::Export, Terms::subject);
     if request.reason.is_empty() || request.subject != i32::from(subject) {
@@ -96,6 +98,7 @@ pub(super) fn decide(ctx: &mut Context<'_>, id: u64, mut state: ApprovalState) -
     ctx.require_admin()?;
     let old = Arc::unwrap_or_clone(find(&ctx.changes, id)?);
     let decider = acting_admin(ctx, old.subject())?;
+    admin_requests::require(&ctx.changes, decider, Part::Decide, old.subject())?;
     if old.state_at(ctx.now_ms) != ApprovalState::Pending {
         return Err(RefusalCode::ApprovalClosed.into());
     }
@@ -114,6 +117,7 @@ pub(super) fn decide(ctx: &mut Context<'_>, id: u64, mut state: ApprovalState) -
         {
             return Err(RefusalCode::ApprovalClosed.into());
         }
+        admin_requests::require(&ctx.changes, old.requester, Part::Request, old.subject())?;
         terms.check(ctx, old.requester, old.created_ms)?;
         state = if terms.execute(ctx)? { ApprovalState::Used } else { state };
     }
@@ -139,8 +143,9 @@ fn decided(ctx: &Context<'_>, id: u64, subject: ApprovalSubject) -> Ruled<Arc<Ap
     let requester = acting_admin(ctx, subject)?;
     let row = ctx.changes.row::<Approval>(Key::Approval(id))?.ok_or(RefusalCode::ApprovalRequired)?;
     let decider = ctx.changes.row::<User>(Key::User(UserId(row.decider)))?;
-    let is_valid =
-        (row.requester, row.subject) == (requester, i32::from(subject)) && decider.is_some_and(|user| is_admin(&user));
+    let is_valid = (row.requester, row.subject) == (requester, i32::from(subject))
+        && decider.is_some_and(|user| is_admin(&user))
+        && admin_requests::allows(&ctx.changes, row.decider, Part::Decide, subject)?;
     if is_valid { Ok(row) } else { Err(RefusalCode::ApprovalRequired.into()) }
 }
 

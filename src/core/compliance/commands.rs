@@ -52,7 +52,7 @@ pub struct ApprovalRequest {
     #[prost(string, tag = "2")]
     pub reason: String,
     /// What exactly it allows.
-    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23")]
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23, 24")]
     pub terms: Option<super::terms::Terms>,
 }
 

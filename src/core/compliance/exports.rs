@@ -13,6 +13,8 @@ use crate::chat::{Context, Ruled, bots};
 use crate::ids::UserId;
 use crate::keys::Key;
 use crate::refusal::{RefusalCode, RuleError};
+use crate::security::duties;
+use crate::security::row::Duty;
 use crate::view::{View, ViewError, ViewExt};
 
 /// The signing key. The first export creates it.
@@ -49,6 +51,9 @@ fn consume(ctx: &mut Context<'_>, note: &ExportNote) -> Ruled<()> {
 }
 
 fn authorise(ctx: &mut Context<'_>, note: &ExportNote, check_approval: ApprovalCheck) -> Ruled<()> {
+    if note.scope() != ExportScope::Own {
+        duties::require(ctx, Duty::Compliance)?;
+    }
     let is_operator = ctx.actor.is_operator();
     match ExportScope::try_from(note.scope).map_err(|_| RefusalCode::InvalidCommand)? {
         ExportScope::Everything if !is_operator => check_approval(ctx, note),

@@ -21,6 +21,8 @@ pub enum ApprovalSubject {
     Discovery = 3,
     /// The erasure of a person.
     Erasure = 4,
+    /// One request to the admin API while duties are separated.
+    AdminRequest = 5,
 }
 
 /// The state of an approval.
@@ -76,7 +78,7 @@ pub struct Approval {
     #[prost(bytes = "bytes", tag = "10")]
     pub used_for: Bytes,
     /// What exactly it allows.
-    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23")]
+    #[prost(oneof = "super::terms::Terms", tags = "20, 21, 22, 23, 24")]
     pub terms: Option<super::terms::Terms>,
 }
 

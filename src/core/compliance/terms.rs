@@ -9,6 +9,8 @@ use crate::erasure::{self, commands::ErasureTerms};
 use crate::refusal::RefusalCode;
 use crate::retention::commands::PolicyChange;
 use crate::retention::{holds, policy};
+use crate::security::admin_requests;
+use crate::security::row::AdminRequest;
 use crate::view::View;
 
 /// The details of a request. An export of everything has none.
@@ -26,6 +28,9 @@ pub enum Terms {
     /// The erasure of a person.
     #[prost(message, tag = "23")]
     Erasure(ErasureTerms),
+    /// One request to the admin API.
+    #[prost(message, tag = "24")]
+    AdminRequest(AdminRequest),
 }
 
 impl ApprovalSubject {
@@ -41,6 +46,7 @@ impl Terms {
     #[must_use]
     pub const fn subject(&self) -> ApprovalSubject {
         match self {
+            Self::AdminRequest(_) => ApprovalSubject::AdminRequest,
             Self::Retention(_) => ApprovalSubject::Retention,
             Self::HoldRelease(_) => ApprovalSubject::HoldRelease,
             Self::Discovery(_) => ApprovalSubject::Discovery,
@@ -52,6 +58,7 @@ impl Terms {
     pub(super) fn check(&self, ctx: &Context<'_>, requester: u64, requested_ms: u64) -> Ruled<()> {
         let view: &dyn View = &ctx.changes;
         match self {
+            Self::AdminRequest(request) => admin_requests::check(request),
             Self::Retention(change) => super::require_sites_ready(view).and_then(|()| policy::check(view, change)),
             Self::HoldRelease(id) => holds::check_release(view, *id, requested_ms),
             Self::Discovery(terms) => terms.fault().map_or(Ok(()), |_| Err(RefusalCode::InvalidCommand.into())),
@@ -62,6 +69,7 @@ impl Terms {
     /// Carries out approved terms. Returns false if the requester uses the approval later instead.
     pub(super) fn execute(&self, ctx: &mut Context<'_>) -> Ruled<bool> {
         match self {
+            Self::AdminRequest(_) => return Ok(false),
             Self::Retention(change) => policy::shorten(ctx, change)?,
             Self::HoldRelease(id) => holds::release(ctx, *id)?,
             Self::Discovery(_) => return Ok(false),
@@ -73,6 +81,7 @@ impl Terms {
     /// The terms in the audit log.
     pub(super) fn audited(&self) -> Value {
         match self {
+            Self::AdminRequest(request) => json!(request),
             Self::Retention(change) => json!({ "target": change.target.to_string(), "periods": change.periods }),
             Self::HoldRelease(id) => json!({ "hold_id": id.to_string() }),
             // The audit log has more readers than the request, so it does not say who is investigated.

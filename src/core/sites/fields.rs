@@ -46,7 +46,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Assistant(_) => Shared(&[C::Assistant]),
         K::ClosedToAi(_) => Shared(&[C::ClosedToAi]), K::KeywordReplies(_) => Shared(&[C::KeywordReplies]),
         K::Case(_) => Shared(&[C::Case]), K::AwayReply(_) => Shared(&[C::AwayReply]),
-        K::Link(_) => Shared(&[C::DirectoryLink]),
+        K::Link(_) => Shared(&[C::DirectoryLink]), K::Separation | K::Duty(_) | K::SignInRules => Shared(&[C::Setting]),
         K::UserGroup(_) | K::GroupLink(_) | K::GroupMember(..) | K::MemberRule(_) | K::RuleMember(..)
         | K::OwnDepartment(_) | K::BotReach(_) | K::ImportSite | K::Importing(_) | K::Erased(_) => Shared(&[C::Setting]),
         K::Policy(_) | K::Hold(_) | K::HoldNote(_) => Shared(&[C::Setting]), K::Floor(_) => Shared(&[super::retention::FLOOR]),
@@ -85,8 +85,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Tally(..) | K::VoteOrder(..) | K::PendingPress(..) | K::QueuedPress(..) | K::LastPress(..) => Sharing::Derived,
 
         K::MailRules => Local(Compares(Function::Email)), K::PhoneRules => Local(Compares(Function::Phones)),
-        K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)),
-        K::Syslog => Local(Compares(Function::Syslog)),
+        K::Backups => Local(Compares(Function::Backups)), K::Feed => Local(Compares(Function::Feed)), K::Syslog => Local(Compares(Function::Syslog)),
+        K::SignInPeriods | K::PasswordHistory(_) | K::SignInFailures(_) | K::SessionActivity(_) | K::LastUse(_) | K::OwnerSignIn(_) => Local(Drill::NotNeeded),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
         K::SitePeer(_) => Local(Drill::Links),

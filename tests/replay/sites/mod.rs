@@ -13,6 +13,7 @@ mod parts;
 mod polls;
 mod retention;
 mod revocations;
+mod security;
 mod traps;
 mod user_groups;
 mod world;

@@ -14,6 +14,8 @@ use holdfast_core::compliance::{approvals, independence};
 use holdfast_core::ids::UserId;
 use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
 use holdfast_core::refusal::RefusalCode;
+use holdfast_core::security::admin_requests::{self, Part};
+use holdfast_core::security::row::AdminRequest;
 use holdfast_core::view::View;
 use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
@@ -62,6 +64,9 @@ pub(crate) struct Approval {
 /// The details of a request. Only the field of its subject is present.
 #[derive(Default, Serialize, ToSchema)]
 pub(crate) struct ApprovalTerms {
+    /// The request to the admin API.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    admin_request: Option<AdminRequest>,
     /// The shorter periods.
     #[serde(skip_serializing_if = "Option::is_none")]
     retention: Option<RetentionTerms>,
@@ -80,6 +85,7 @@ impl ApprovalTerms {
     fn of(view: &dyn View, terms: &Terms) -> Result<Self, ApiError> {
         let mut shown = Self::default();
         match terms {
+            Terms::AdminRequest(request) => shown.admin_request = Some(request.clone()),
             Terms::Retention(change) => shown.retention = Some(RetentionTerms::of(view, *change)?),
             Terms::Discovery(terms) => shown.discovery = Some(DiscoveryTerms::of(view, terms)?),
             Terms::Erasure(terms) => shown.erasure = Some(ErasureTerms::of(view, *terms)?),
@@ -124,13 +130,21 @@ pub(crate) struct ApprovalList {
     items: Vec<Approval>,
 }
 
-/// The latest approval requests of this site.
+/// The latest approval requests of this site. With duties separated, only those that concern the caller's duty.
 #[utoipa::path(get, path = "/admin/approvals", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = ApprovalList), (status = "4XX", body = Problem)))]
-pub(crate) async fn list(State(app): State<App>, _auditor: Auditor) -> Result<axum::Json<ApprovalList>, ApiError> {
-    let items = app.look(|app| {
-        let view = app.node.projection();
-        approvals::latest(view)?.iter().map(|row| Approval::of(view, row)).collect()
+pub(crate) async fn list(
+    State(app): State<App>,
+    Auditor(caller): Auditor,
+) -> Result<axum::Json<ApprovalList>, ApiError> {
+    let items = app.look(move |app| {
+        let (view, mut items) = (app.node.projection(), Vec::new());
+        for row in approvals::latest(view)? {
+            if admin_requests::allows(view, caller.user().0, Part::See, row.subject())? {
+                items.push(Approval::of(view, &row)?);
+            }
+        }
+        Ok(items)
     });
     Ok(axum::Json(ApprovalList { items: items.await? }))
 }
@@ -197,6 +211,9 @@ pub(crate) async fn decide(
     Json(body): Json<ApprovalDecision>,
 ) -> Result<axum::Json<Approval>, ApiError> {
     let request = approvals::find(app.node.projection(), id)?;
+    if !admin_requests::allows(app.node.projection(), caller.user().0, Part::See, request.subject())? {
+        return Err(refused(RefusalCode::ApprovalNotFound));
+    }
     if request.state_at(now_ms()) != ApprovalState::Pending {
         return Err(refused(RefusalCode::ApprovalClosed));
     }
