@@ -87,7 +87,7 @@ use super::ids::UserId;
 ///   `App`; `OpenBot`; `Extras::data`; `Assistant`; `Extras::automatic`.
 /// - 6: the fourth level of the rules; `UserGroup`; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
 ///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`);
-///   buttons and the reach of bots (185 to 187); `BuildIndexes`; `ImportHistory`; `Security`; `Compliance`; `Retention`; `Erasure`.
+///   buttons and the reach of bots (185 to 187); `BuildIndexes`; `ImportHistory`; `Security`; `Compliance`; `Retention`; `Scrub`; `Erasure`.
 pub const LEVEL: u32 = 6;
 
 /// Who asked for a change.
@@ -145,7 +145,7 @@ pub struct Envelope {
     /// For what.
     #[prost(
         oneof = "Command",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176, 180, 185, 186, 187, 188, 189, 192, 193, 194, 196, 195"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 20, 21, 22, 30, 31, 32, 33, 34, 35, 36, 40, 41, 42, 43, 44, 45, 46, 50, 51, 52, 53, 60, 61, 62, 63, 70, 71, 80, 81, 82, 83, 91, 92, 93, 94, 95, 100, 101, 102, 108, 110, 111, 112, 113, 114, 115, 120, 121, 122, 123, 130, 131, 132, 133, 134, 135, 136, 140, 141, 142, 143, 150, 151, 152, 153, 154, 155, 159, 160, 162, 163, 164, 165, 166, 167, 168, 169, 170, 171, 172, 173, 174, 175, 176, 180, 185, 186, 187, 188, 189, 192, 193, 194, 195, 196"
     )]
     pub command: Option<Command>,
 }

@@ -16,13 +16,13 @@ use crate::support::sites::text;
 use crate::support::{Answer, Command, Finished, Options, Person, Server, until};
 
 /// The recipient of exports.
-struct Counsel {
+pub(super) struct Counsel {
     folder: tempfile::TempDir,
     public_key: String,
 }
 
 impl Counsel {
-    async fn new() -> Self {
+    pub(super) async fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let made =
             Command::new(&["hold", "keygen", "--out", text(&folder.path().join("key")), "--json"]).run().await.json();
@@ -48,7 +48,7 @@ impl Counsel {
     }
 
     /// Gets an export from the command line.
-    async fn obtain(&self, server: &Server, approver: &Person, terms: &[&str]) -> Export {
+    pub(super) async fn obtain(&self, server: &Server, approver: &Person, terms: &[&str]) -> Export {
         let line =
             [&["--json", "hold", "request", "--recipient", &self.public_key, "--reason", "Case"], terms].concat();
         let request = server.command(&line).run().await.json();

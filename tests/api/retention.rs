@@ -160,7 +160,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     assert_eq!(owner.history(&channel).await, [Value::Null; 0]);
     server.command(&["retention", "scrub"]).run().await.expect(0);
 
-    let export = owner.discover(&second, json!({})).await;
+    let export = super::discovery::Counsel::new().await.obtain(&server, &second, &[]).await;
     labels.retain(|label| !export.contains(&format!("{word} {label}")));
     assert_eq!(labels, [""; 0]);
     assert!(!export.contains("not covered"));

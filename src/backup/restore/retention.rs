@@ -81,6 +81,9 @@ pub(super) type Submit<'a> = &'a dyn Fn(Command) -> Result<(), RuleError>;
 /// Merges the lists, and removes again what they say was removed.
 pub(super) fn reinstate(view: &dyn View, commands: Vec<Command>, submit: Submit<'_>) -> Result<(), RuleError> {
     commands.into_iter().try_for_each(submit)?;
+    while let Some(step) = holdfast_core::erasure::next_step(view, holdfast_base::clock::now_ms())? {
+        submit(step)?;
+    }
     match jobs::purge(view, &mut |action| submit(action.into())) {
         // A restored site purges once it has caught up.
         Err(RuleError::Refused(refusal)) if refusal.code == RefusalCode::ExpiryPaused => Ok(()),

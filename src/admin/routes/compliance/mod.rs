@@ -1,8 +1,8 @@
 //! Retention, legal holds and the other compliance features.
 
 pub(crate) mod discovery;
-pub(crate) mod erasures;
 mod duties;
+pub(crate) mod erasures;
 pub(crate) mod holds;
 mod mlps;
 pub(crate) mod retention;

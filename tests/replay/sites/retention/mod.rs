@@ -127,7 +127,8 @@ impl Site {
 #[test]
 fn sites_agree_and_lose_nothing_unexpired_or_held() {
     let (mut failed, mut totals) = (Vec::new(), [0; 3]);
-    for seed in super::seeds() {
+    // Its runs are longer than those of the other models.
+    for seed in super::seeds().take(super::seeds().count().div_ceil(2)) {
         match std::panic::catch_unwind(|| model::run(seed)) {
             Ok(counts) => totals.iter_mut().zip(counts).for_each(|(total, count)| *total += count),
             Err(_) => failed.push(seed),

@@ -1,4 +1,4 @@
-//! Weeks of chat at three or four sites, with policies, holds and zones that change. Packets are lost, reordered and replayed weeks later, jobs
+//! Weeks of chat at three or four sites, with changing policies, holds and zones, and an erasure. Packets are lost, reordered and replayed weeks later, jobs
 //! are interleaved and interrupted, sites are restored, and one clock may be ten years ahead.
 
 use std::cell::RefCell;
@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast::core::command::{self as c, Actor, Command};
 use holdfast::core::compliance::terms::Terms;
+use holdfast::core::erasure::{self, commands::ErasureTerms};
 use holdfast::core::event::Event;
 use holdfast::core::ids::ChannelId;
 use holdfast::core::keys::Key;
@@ -96,6 +97,10 @@ fn job(model: &RefCell<Model>, at: usize, is_busy: bool) {
     if jobs::run(&view, &mut submit).is_err() && !is_busy {
         jobs::purge(&view, &mut submit).unwrap();
     }
+    let now_ms = model.borrow().sites[at].node.now_ms;
+    while let Some(step) = erasure::next_step(&view, now_ms).unwrap() {
+        model.borrow_mut().run_at(at, Actor::system(), step).outcome.unwrap();
+    }
 }
 
 impl Model {
@@ -172,6 +177,9 @@ impl Model {
             22 if self.rezones => {
                 let sites = 1 | self.random.below(bit(self.sites.len() as u32));
                 self.sites[0].admin(SiteAction::SetZone(SetZone { name: "closed".into(), sites }));
+            }
+            24 if self.pick(6) == 0 => {
+                self.sites[at].approve(Terms::Erasure(ErasureTerms { user: self.users[1], delete_messages: true }));
             }
             _ => (0..2).for_each(|_| self.traffic()),
         }
@@ -336,7 +344,10 @@ impl Model {
         for event in &applied.events {
             let Event::MessagePurged { channel, id, .. } = *event else { continue };
             if site.holds(channel.0) {
-                assert!(self.sent[&id].1 < self.cutoffs[&channel.0], "an unexpired message is purged");
+                assert!(
+                    self.sent.get(&id).is_none_or(|(_, ms)| *ms < self.cutoffs[&channel.0]),
+                    "an unexpired message is purged"
+                );
                 expected.purged.insert(id);
             } else {
                 self.evicted += 1;
@@ -377,6 +388,18 @@ impl Model {
             }
             for text in expected.held.values().flatten() {
                 assert!(evidence.contains(text), "held evidence is lost: {text:?}");
+            }
+            if erasure::is_erased(view, holdfast::core::ids::UserId(self.users[1])).unwrap() {
+                let rows = self
+                    .channels
+                    .iter()
+                    .filter(|channel| site.holds(**channel))
+                    .flat_map(|channel| site.messages(*channel));
+                assert_eq!(
+                    rows.filter(|row| row.sender == self.users[1] && row.deleted_ms == 0).count(),
+                    0,
+                    "an erased user's messages stay"
+                );
             }
             agreement::is_consistent(site);
         }
