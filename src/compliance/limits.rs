@@ -9,8 +9,8 @@ pub(crate) const CLOCK_CHECK_MS: u64 = 3_600_000;
 
 /// The time between two automatic scrubs. Each rewrites all history.
 pub(crate) const SCRUB_EVERY_MS: u64 = 7 * 86_400_000;
-/// The time that a place has beyond its planned date before it is late.
-pub(crate) const SCRUB_GRACE_MS: u64 = 86_400_000;
+/// The time that a place has beyond its planned date before it is late. An unsent upload alone can take a day.
+pub(crate) const SCRUB_GRACE_MS: u64 = 2 * 86_400_000;
 /// How often a scrub takes a step.
 pub(crate) const SCRUB_TICK_MS: u64 = 500;
 /// The pause after a failed step, which may have written the whole state.

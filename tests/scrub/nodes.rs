@@ -2,12 +2,14 @@
 
 use super::{SENDERS, Secret, start, until_reasons, without_index};
 use crate::support::raft::{self, Cluster};
+use crate::support::retention::Clock;
 use crate::support::sites::Site;
 use crate::support::{Load, Pair, PairOptions, Server, residue};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pair_fails_no_send_and_keeps_the_log_for_an_absent_node() {
-    let mut pair = Pair::start(PairOptions { env: without_index().env, ..PairOptions::default() }).await;
+    let clock = Clock::new();
+    let mut pair = Pair::start(PairOptions { env: clock.options(without_index()).env, ..PairOptions::default() }).await;
     let secret = Secret::send(&pair.owner).await;
     secret.until_in(pair.nodes[1].data(), &["log", "state", "blobs"]).await;
     secret.delete(&pair.owner).await;
@@ -27,6 +29,9 @@ async fn a_pair_fails_no_send_and_keeps_the_log_for_an_absent_node() {
     start(&owner).await;
     until_reasons(&owner, "nodes", &["absent", "peer"]).await;
     secret.until_in(pair.nodes[1].data(), &["log"]).await;
+    // This also expires the upload, if the failover has lost the mark that it was sent.
+    clock.set(3);
+    assert!(owner.finding("scrub_late").await.unwrap()["names"][0].as_str().unwrap().starts_with("#1"));
     pair.nodes[0].start_again().await;
     pair.protected().await;
     // The kill may have left a report of the scrub as a diverged tail.

@@ -16,11 +16,17 @@ async fn deleted_text_leaves_the_disk_and_then_the_backups() {
     let unsaved = Secret::send(&owner).await;
     secret.delete(&owner).await;
     unsaved.delete(&owner).await;
+    let upload = files::upload(&owner.api, "unsent.txt", secret.word.as_bytes()).await;
     let aside = server.data().join("state.damaged-1");
     std::fs::create_dir(&aside).unwrap();
     std::fs::write(aside.join("db"), &secret.word).unwrap();
 
     server.command(&["retention", "scrub"]).run().await.expect(0);
+    until("only the upload is left", async || {
+        owner.api.get("/admin/scrub").await.text().contains("blobs/uploads").then_some(())
+    })
+    .await;
+    owner.api.delete(&format!("/uploads/{upload}")).await.expect(204);
     let status = until_reasons(&owner, "nodes", &["leftovers"]).await;
     assert!(status["nodes"][0]["clean_before_ms"].is_null(), "{status}");
     assert!(owner.finding("scrub_late").await.unwrap()["names"].to_string().contains("state.damaged-1"));

@@ -129,7 +129,7 @@ fn forecast(
     }
     let from_ms = newest.started_ms.max(scrubbed.scrub.started_ms);
     // The chain that holds removed data still grows, so its date would move for ever.
-    let is_stuck = look.backups.last() == Some(newest) && now > scrubbed.scrub.started_ms + DAY_MS;
+    let is_stuck = look.backups.last() == Some(newest) && now > scrubbed.scrub.started_ms + 2 * DAY_MS;
     let kept_ms = match work::what_stays(target, settings.retention.unwrap_or_default()).filter(|_| !is_stuck) {
         Some(Keep::Days(days)) => Some(u64::from(days) * DAY_MS),
         Some(Keep::Counts(policy)) if !target.append_only => {
@@ -141,7 +141,7 @@ fn forecast(
     // The newest drilled backup stays until a newer one is drilled.
     if let Some(drilled) = look.backups.iter().rfind(|seen| seen.drilled).filter(|seen| older.contains(seen)) {
         let pruned_ms =
-            plan.next_drill(from_ms + DAY_MS).map(|at| at + plan.longest_gap_ms(&target.name, now).unwrap_or(0));
+            plan.next_drill(from_ms + 2 * DAY_MS).map(|at| at + plan.longest_gap_ms(&target.name, now).unwrap_or(0));
         until_ms = until_ms.zip(pruned_ms).map(|(kept, pruned)| kept.max(pruned));
         names.extend(pruned_ms.is_none().then(|| drilled.name.clone()));
     }

@@ -33,6 +33,7 @@ enum Step {
     Search,
     Log,
     State,
+    Uploads,
     Done,
 }
 
@@ -41,8 +42,7 @@ struct Progress {
     /// With the index, it tells this scrub from one of another history.
     started_ms: u64,
     step: Step,
-    finished_ms: u64,
-    /// The folders that had been set aside by then. Later ones hold nothing that this scrub covers.
+    /// The folders that had been set aside when it finished. Later ones hold nothing that this scrub covers.
     set_aside: Vec<String>,
     report: NodeScrub,
 }
@@ -184,8 +184,8 @@ impl Scrubber {
         let (app, data) = (&self.app, self.disk.path());
         match progress.step {
             Step::Files => {
+                require_room(&app.node, &self.disk, SCRUB_STATE_COPIES)?;
                 self.erase_files()?;
-                progress.report.files_ms = now_ms();
                 Ok(Step::Search)
             }
             Step::Search => {
@@ -205,9 +205,14 @@ impl Scrubber {
                 progress.report.snapshot = newest.and_then(|dir| dir.file_name()?.to_str()?.parse().ok()).unwrap_or(0);
                 trimmed.map(|()| Step::State)
             }
-            Step::State => {
-                self.rewrite_state()?;
-                (progress.finished_ms, progress.set_aside) = (now_ms(), leftovers::set_aside(data));
+            Step::State => self.rewrite_state().map(|()| Step::Uploads),
+            Step::Uploads => {
+                if app.files.keeps_unsent(scrub.started_ms).map_err(Blocked::failed)? {
+                    let details = vec![app.files.blobs().uploads().display().to_string()];
+                    return Err(Blocked { reason: ScrubReason::Working, details });
+                }
+                self.erase_files()?;
+                (progress.report.files_ms, progress.set_aside) = (now_ms(), leftovers::set_aside(data));
                 Ok(Step::Done)
             }
             Step::Done if progress.report.reason.is_none() => Ok(Step::Done),
@@ -215,7 +220,7 @@ impl Scrubber {
                 let mut details = leftovers::set_aside(data);
                 details.retain(|path| progress.set_aside.contains(path));
                 let reason = if details.is_empty() { ScrubReason::Working } else { ScrubReason::Leftovers };
-                details.extend(leftovers::in_use(data, progress.finished_ms));
+                details.extend(leftovers::in_use(data, progress.report.files_ms));
                 if !details.is_empty() {
                     return Err(Blocked { reason, details });
                 }
@@ -227,7 +232,6 @@ impl Scrubber {
 
     fn erase_files(&self) -> Result<(), Blocked> {
         let app = &self.app;
-        require_room(&app.node, &self.disk, SCRUB_STATE_COPIES)?;
         if app.group.has_unsalvaged() || has_open_conflicts(app.node.projection()).map_err(Blocked::failed)? {
             return Err(ScrubReason::Unmerged.into());
         }
@@ -257,6 +261,9 @@ impl Scrubber {
                 .check()
                 .is_ok_and(|disk| disk.free_bytes.saturating_sub(disk.reserve_bytes) > LOG_SEGMENT_BYTES / 2)
         };
-        self.app.node.projection().rewrite(&|| !self.app.stopping.is_cancelled() && has_room()).map_err(Blocked::failed)
+        let rewritten = self.app.node.projection().rewrite(&|| !self.app.stopping.is_cancelled() && has_room());
+        rewritten.map_err(|error| {
+            require_room(&self.app.node, &self.disk, 1).err().unwrap_or_else(|| Blocked::failed(error))
+        })
     }
 }

@@ -9,6 +9,17 @@ use holdfast_base::ops::durable_file::remove_durably;
 use super::{FileError, Files, blocking, sweep};
 
 impl Files {
+    /// Whether an unsent upload from before this time keeps a content that nothing refers to. That may be a deleted file: a node can
+    /// miss that an upload was sent.
+    pub fn keeps_unsent(&self, before_ms: u64) -> Result<bool, FileError> {
+        let uploads = self.uploads()?;
+        uploads.expire(holdfast_base::clock::now_ms())?;
+        uploads
+            .unsent_before(before_ms)
+            .iter()
+            .try_fold(false, |any, hash| Ok(any || !sweep::is_referenced(self, hash)?))
+    }
+
     /// Erases them from the data directory `data`. False: it is not yet known which files are needed, as for [`Files::purge`].
     pub async fn scrub(&self, data: &Path) -> Result<bool, FileError> {
         if self.purge().await?.is_none() {

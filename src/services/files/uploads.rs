@@ -231,9 +231,19 @@ impl Uploads {
         if is_needed { Ok(false) } else { remove() }
     }
 
+    /// The contents of the unsent uploads that began before this time.
+    pub(super) fn unsent_before(&self, at_ms: u64) -> HashSet<BlobHash> {
+        self.known
+            .lock()
+            .values()
+            .filter(|upload| !upload.sent && upload.created_ms < at_ms)
+            .filter_map(Upload::hash)
+            .collect()
+    }
+
     /// The contents of the uploads that were not sent yet.
     pub(super) fn unsent_contents(&self) -> HashSet<BlobHash> {
-        self.known.lock().values().filter(|upload| !upload.sent).filter_map(Upload::hash).collect()
+        self.unsent_before(u64::MAX)
     }
 
     pub(super) fn find(&self, owner: UserId, id: &str) -> Result<Upload, FileError> {
