@@ -26,7 +26,7 @@ async fn deleted_text_leaves_the_disk_and_then_the_backups() {
         owner.api.get("/admin/scrub").await.text().contains("blobs/uploads").then_some(())
     })
     .await;
-    owner.api.delete(&format!("/uploads/{upload}")).await.expect(204);
+    owner.api.delete(&format!("/files/uploads/{upload}")).await.expect(204);
     let status = until_reasons(&owner, "nodes", &["leftovers"]).await;
     assert!(status["nodes"][0]["clean_before_ms"].is_null(), "{status}");
     assert!(owner.finding("scrub_late").await.unwrap()["names"].to_string().contains("state.damaged-1"));
