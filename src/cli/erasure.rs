@@ -69,7 +69,9 @@ const fn explain<'a>(kind: RemainderKind) -> &'a str {
         RemainderKind::Answers => "votes, confirmations and button forms, until their messages go",
         RemainderKind::AuditLog => "names in the audit log",
         RemainderKind::ChangeFeed => "events in the change feed",
-        RemainderKind::DisksAndBackups => "old bytes on disks and in backups, until the dates in `holdfast retention scrub --status`",
+        RemainderKind::DisksAndBackups => {
+            "old bytes on disks and in backups, until the dates in `holdfast retention scrub --status`"
+        }
         RemainderKind::OtherSites => "copies at other sites, until the order has reached them",
         RemainderKind::External => "email, phones, webhooks, directories and earlier exports",
     }

@@ -158,16 +158,11 @@ async fn two_people_get_removed_evidence_in_a_file_that_only_the_recipient_reads
     server.stop().await;
 }
 
-#[tokio::test]
-async fn an_erased_person_is_gone_from_the_chat_and_stays_identifiable_under_a_hold() {
-    let clock = Clock::new();
-    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
-    let (user, counsel) = (owner.invite("member", &[]).await, Counsel::new().await);
-    let (account, channel) = (format!("/users/{}", user.id), owner.channel("public", &[&user]).await);
-    owner.api.patch(&account, 1, json!({"display_name": "zqname"})).await.expect(200);
-    user.say(&channel, "zqtext").await;
-    send_file(&user, &channel, "cv.txt", b"zqfile").await;
-    owner.say(&channel, "zqother").await;
+/// Makes messages of a user, copies of them, a reaction, and a notice with their name.
+async fn leave_traces(owner: &Person, user: &Person, channel: &str) {
+    user.say(channel, "zqtext").await;
+    send_file(user, channel, "cv.txt", b"zqfile").await;
+    owner.say(channel, "zqother").await;
     user.api.put(&format!("/channels/{channel}/messages/3/reactions/%F0%9F%91%8D"), json!({})).await.expect(200);
     let sources = [1, 2, 3].map(|seq| json!({"channel_id": channel, "seq": seq}));
     owner
@@ -180,6 +175,20 @@ async fn an_erased_person_is_gone_from_the_chat_and_stays_identifiable_under_a_h
         .post(&format!("/channels/{channel}/messages"), json!({"client_id": client_id(), "forward": sources[0]}))
         .await
         .expect(201);
+    let others = [owner.invite("member", &[]).await.id, owner.invite("member", &[]).await.id];
+    let group = owner.api.post("/channels/group", json!({"user_ids": others})).await.expect(201);
+    let members = format!("/channels/{}/group-members", group["channel"]["id"].as_str().unwrap());
+    owner.api.post(&members, json!({"user_ids": [user.id]})).await.expect(200);
+}
+
+#[tokio::test]
+async fn an_erased_person_is_gone_from_the_chat_and_stays_identifiable_under_a_hold() {
+    let clock = Clock::new();
+    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
+    let (user, counsel) = (owner.invite("member", &[]).await, Counsel::new().await);
+    let (account, channel) = (format!("/users/{}", user.id), owner.channel("public", &[&user]).await);
+    owner.api.patch(&account, 1, json!({"display_name": "zqname"})).await.expect(200);
+    leave_traces(&owner, &user, &channel).await;
     let hold = owner.api.post("/admin/holds", json!({"name": "Case", "channel_ids": [channel]})).await.expect(201);
     let found = |export: Export| ["zqname", "👍", "zqtext", "zqfile", "zqother"].map(|word| export.contains(word));
     assert_eq!(found(server.export().await), [true; 5]);

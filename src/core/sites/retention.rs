@@ -74,8 +74,8 @@ pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
         _ => decode::<HoldNote>(&cell.latest()).map(Value::from),
     };
     ledger.set(key, row)?;
-    // The rest of the packet may have evidence.
-    Ok(retention::enable(ledger.ctx)?)
+    // The rest of the packet may have evidence. An erasure does not turn retention on.
+    if matches!(key, Key::Erased(_)) { Ok(()) } else { Ok(retention::enable(ledger.ctx)?) }
 }
 
 /// The stored cells of a shared row.

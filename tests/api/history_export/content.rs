@@ -128,7 +128,16 @@ fn assert_every_field_is_used(export: &Export) {
         ("Channel", "channels", channels),
     ] {
         let used: BTreeSet<_> = records.iter().flat_map(|record| record.as_object().unwrap().keys()).collect();
-        assert_eq!(used, schema["$defs"][name]["properties"].as_object().unwrap().keys().collect());
+        // Only e-discovery writes these two.
+        assert_eq!(
+            used,
+            schema["$defs"][name]["properties"]
+                .as_object()
+                .unwrap()
+                .keys()
+                .filter(|field| !["presses", "removed"].contains(&field.as_str()))
+                .collect()
+        );
         assert_eq!(export.manifest()["counts"][count], records.len());
     }
 }

@@ -1,12 +1,17 @@
 //! An erasure meets concurrent edits, late messages, diverged tails and restores.
 
+use holdfast::core::assistants::row::{Assistant, Automatic, Desk, Source};
+use holdfast::core::assistants::{cases, commands as ai};
 use holdfast::core::chat::Reply;
 use holdfast::core::command::{self as c, Actor, Command};
 use holdfast::core::compliance::commands::Action;
 use holdfast::core::compliance::terms::Terms;
 use holdfast::core::erasure::{self, commands::ErasureTerms};
+use holdfast::core::ids::UserId;
 use holdfast::core::keys::Key;
 use holdfast::core::retention::{manifest, scan};
+use holdfast::core::sites::name::Kind;
+use holdfast::core::sites::profile::{self, Profile};
 use holdfast::core::{merge, rows};
 use holdfast::limits::ERASURE_BATCH_MAX;
 
@@ -63,6 +68,12 @@ impl Site {
 #[test]
 fn nothing_returns_from_sites_that_were_cut_off() {
     let (mut sites, mia, channel) = three(true);
+    for site in &mut sites {
+        site.ok(
+            Actor::system(),
+            profile::action(Kind::SiteProfile, 0, &Profile { annexes: true, ..Profile::default() }),
+        );
+    }
     for client in 0..=ERASURE_BATCH_MAX as u64 {
         sites[0].ok(by(mia), message(channel, 100 + client, "zqmark"));
     }
@@ -116,4 +127,40 @@ fn an_erasure_wins_on_either_side_of_a_fork_and_after_a_restore() {
     fork.run_erasure();
     // The name stays for e-discovery until an admin has confirmed the restored holds.
     assert!(matches!(fork.marked_rows()[..], [Key::ErasureProgress(_)]));
+}
+
+#[test]
+fn a_help_desk_loses_its_visitors_name_and_the_answers_that_repeat_them() {
+    let mut site = Site::founded();
+    let (owner, mia) = (site.node.crowd.founder(), site.user_id("mia"));
+    site.leave_traces(mia, site.channel_id("general"), 1);
+    let staff =
+        c::CreateChannel { kind: rows::ChannelKind::Private.into(), name: "staff".into(), ..Default::default() };
+    let Ok(Reply::Entry { entry, .. }) = site.ok(owner.clone(), Command::CreateChannel(staff)).outcome else {
+        panic!("no channel")
+    };
+    let assistant =
+        Assistant { desk: Some(Desk { staff_channel: entry.channel.id.0, ..Desk::default() }), ..Assistant::default() };
+    site.ok(
+        owner,
+        ai::Action::Save(ai::SaveAssistant {
+            assistant,
+            username: "desk".into(),
+            display_name: "Desk".into(),
+            disabled: false,
+        }),
+    );
+    site.ok(by(mia), ai::Action::OpenCase(site.user_id("desk")));
+    let case = cases::channel_id(site.user_id("desk"), UserId(mia));
+    site.ok(by(mia), message(case.0, 2, "zqmark?"));
+    let asked = site.messages(case.0).remove(0);
+    let automatic =
+        Automatic { question: asked.id, sources: vec![Source::of(case, 1, &asked)], ..Automatic::default() };
+    site.ok(
+        Actor::system(),
+        ai::Action::Answer(ai::Answer { stream: case.0, body: "zqmark!".into(), automatic, ..Default::default() }),
+    );
+    assert!([Key::Channel(case), Key::Message(case, 2)].iter().all(|key| site.marked_rows().contains(key)));
+    site.erase(mia);
+    assert_eq!(site.marked_rows(), []);
 }

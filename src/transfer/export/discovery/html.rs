@@ -128,7 +128,7 @@ pub(super) fn index(
         add("Words", "关键词", &request.words.join("\n"));
     }
     add("Messages", "消息", &counts.messages.to_string());
-    add("Preserved versions", "保全的版本", &counts.preserved.to_string());
+    add("Preserved versions", "留存的版本", &counts.preserved.to_string());
     add("Unavailable files", "无法获取的文件", &missing.files.len().to_string());
     add("Conversations at other sites", "其他站点的会话", &missing.channels.len().to_string());
     for peer in &origin.peers {

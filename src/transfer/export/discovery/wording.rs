@@ -74,7 +74,7 @@ impl<'a> Wording<'a> {
             lines.extend(text.map(|text| (self.label(english, chinese), text)))
         };
         let mark = |mark: &Option<Mark>| mark.as_ref().map(|mark| self.mark(mark)).transpose();
-        add("Preserved", "已保全", message.removed.as_ref().map(|removed| self.removal(removed)).transpose()?);
+        add("Preserved", "已留存", message.removed.as_ref().map(|removed| self.removal(removed)).transpose()?);
         add("Deleted", "删除时间", (message.deleted_ms > 0).then(|| self.time(message.deleted_ms)));
         add("Edited", "编辑时间", (message.edited_ms > 0).then(|| self.time(message.edited_ms)));
         add("Reply to", "回复", message.thread.as_ref().map(|id| format!("#{id}")));
