@@ -37,6 +37,7 @@ async fn a_lock_looks_like_a_wrong_password_and_new_passwords_follow_the_rules()
     until("the account is locked", async || owner.audited("user.lock").await.pop()).await;
     assert_eq!(owner.api.get("/admin/sign-in").await.expect(200)["locked"][0]["user_id"], user.id);
     user.api.get("/me").await.expect(200);
+    server.kill9();
     server.restart().await;
     let refusal = async |name: &str| {
         let mut problem = log_in(&server.api(), name, PASSWORD).await.refused(401, "login_failed");

@@ -6,6 +6,7 @@ mod error;
 pub mod import;
 pub mod mentions;
 pub mod messages;
+pub mod sign_in_rules;
 
 pub use caller::Caller;
 pub use error::{ApiError, Problem};

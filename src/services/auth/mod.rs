@@ -9,7 +9,6 @@ mod sessions;
 pub mod setup_link;
 pub mod shares;
 pub mod sign_in_limit;
-pub mod sign_in_rules;
 pub mod tries;
 
 pub(crate) use sessions::AuthError;

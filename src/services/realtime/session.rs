@@ -30,11 +30,11 @@ use super::protocol::{self, Empty, HelloBody, Op, PosBody};
 use super::read_marks::ReadMarks;
 use super::socket::{Socket, Step};
 use crate::actions::mentions::Text;
-use crate::actions::{ApiError, Caller, messages};
+use crate::actions::{ApiError, Caller, messages, sign_in_rules};
 use crate::auth::names::SignInNames;
 use crate::auth::send_limit::SendLimiter;
 use crate::auth::shares::{Party, Share, Shares};
-use crate::auth::{Identity, authenticate, sign_in_rules, signed_in};
+use crate::auth::{Identity, authenticate, signed_in};
 use crate::gossip::{Gossip, Typing};
 
 use crate::limits;

@@ -12,7 +12,7 @@ use holdfast_core::rows;
 use holdfast_core::security::row::Duty;
 use holdfast_core::security::{duties, passwords, rules};
 use holdfast_core::view::ViewExt;
-use holdfast_services::auth::sign_in_rules;
+use holdfast_services::actions::sign_in_rules;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

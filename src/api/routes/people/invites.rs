@@ -195,7 +195,7 @@ pub(crate) async fn accept(
     valid(app.node.projection(), hash, now_ms())?;
     let username = forms::username(&body.username)?;
     app.password_policy.check(&username, &body.password)?;
-    holdfast_services::auth::sign_in_rules::check_complexity(&app.node, &body.password)?;
+    holdfast_services::actions::sign_in_rules::check_complexity(&app.node, &body.password)?;
     let user = NewUser {
         display_name: forms::display_name(&body.display_name)?,
         role: Role::Guest.into(),

@@ -8,8 +8,8 @@ use holdfast_core::security::commands::Action;
 use holdfast_core::security::{idle, locks, passwords, rules};
 use holdfast_store::node::Node;
 
-use super::passwords::Passwords;
-use crate::actions::ApiError;
+use super::ApiError;
+use crate::auth::passwords::Passwords;
 
 fn refuse_password(code: &'static str, detail: impl Into<String>) -> ApiError {
     ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, "Choose another password.")
