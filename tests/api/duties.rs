@@ -81,8 +81,7 @@ async fn each_duty_has_its_routes_and_an_admin_without_one_has_none() {
         by.api.patch(&format!("/users/{}/card", of.id), 1, json!({"department": "Board"})).await.expect(status);
     }
     owner.api.post("/invites", json!({"role": "admin"})).await.refused(403, "second_person_required");
-    let reissue =
-        json!({"file": "", "name": "staff.csv", "role": "member", "existing": "new_password", "dry_run": false});
+    let reissue = json!({"file": "", "name": "staff.csv", "role": "member", "existing": "new_password", "dry_run": false, "channel_ids": []});
     security.api.post("/admin/people/import/job", reissue).await.refused(403, "forbidden");
 
     let export = json!({"subject": "export", "reason": "Case 7"});
