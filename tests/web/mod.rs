@@ -509,6 +509,11 @@ fn history_is_imported_and_exported_in_the_console() {
 }
 
 #[test]
+fn messages_expire_and_a_held_one_comes_back_in_an_approved_export() {
+    with_own_servers("compliance.mjs", 2);
+}
+
+#[test]
 fn a_standby_and_a_witness_join_from_their_setup_pages() {
     with_own_servers("setup-join.mjs", 6);
 }

@@ -8,11 +8,12 @@ import { noteBranch } from "./api/node-rank";
 import { findReadable } from "./api/node-search";
 import { here } from "./api/nodes";
 import { serverInfo } from "./api/server-info";
-import { FACTOR_NEEDED, getToken, setToken, subscribeToken } from "./api/session";
+import { FACTOR_NEEDED, getToken, ME_CHANGED, setToken, subscribeToken } from "./api/session";
 import { currentSite, enterSite, hasStoredSites } from "./api/site";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
 import { loadEntry } from "./entry/load";
 import { followAccount, needTexts } from "./i18n";
+import { reportActivity } from "./login/activity";
 import { LoginPage } from "./login/LoginPage";
 import { FailurePage } from "./ui/failure";
 import { Loading } from "./ui/feedback";
@@ -130,7 +131,13 @@ function SignedInGate({ server, inside: Inside, onSites }: Props & { server: Ser
         setMe(found);
       }, setFailure);
   }, [onSites]);
-  useEffect(load, [load]);
+  useEffect(() => {
+    load();
+    window.addEventListener(ME_CHANGED, load);
+    return () => window.removeEventListener(ME_CHANGED, load);
+  }, [load]);
+  const timesOut = Boolean(me?.idle_minutes);
+  useEffect(() => (timesOut ? reportActivity() : undefined), [timesOut]);
   useEffect(() => {
     const demand = () => setMe((held) => held && { ...held, second_factor_needed: true });
     window.addEventListener(FACTOR_NEEDED, demand);

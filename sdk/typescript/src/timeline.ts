@@ -70,12 +70,14 @@ export function trim<M extends Item>(timeline: Timeline<M>, keep: "start" | "end
  * before a later event must not claim to be the end.
  */
 export function mergePage<M extends Item>(
-  held: Timeline<M> | undefined,
+  current: Timeline<M> | undefined,
   page: MessagePage<M>,
   merge: Merge,
   newest: number,
 ): Timeline<M> {
-  const end = page.items[page.items.length - 1]?.seq ?? 0;
+  const start = page.first_seq ?? 1;
+  const held = current && dropBelow(current, start);
+  const end = page.items[page.items.length - 1]?.seq ?? start - 1;
   const fresh: Timeline<M> = {
     messages: page.items,
     hasBefore: page.has_before,
@@ -97,6 +99,11 @@ export function mergePage<M extends Item>(
     { ...known, messages: [...known.messages, ...newer], hasAfter: page.has_after || newest > reached },
     "end",
   );
+}
+
+function dropBelow<M extends Item>(timeline: Timeline<M>, seq: number): Timeline<M> {
+  if (firstSeq(timeline) >= seq) return timeline;
+  return { ...timeline, messages: timeline.messages.filter((message) => message.seq >= seq), hasBefore: false };
 }
 
 /** A page may be older than what events already told: the newer version of each message stays. */

@@ -59,6 +59,8 @@ export interface MessagePage<M = Message> {
   items: M[];
   has_before: boolean;
   has_after: boolean;
+  /** The messages below it have expired. Absent: 1. */
+  first_seq?: number | null;
 }
 
 export interface Page<T> extends Fields {

@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useAccess } from "./access";
 import { useGoTo } from "./address";
+import { mayOpen } from "./duties";
 import { ACTIONS, type ActionName, PAGES, type PageName, PLACES } from "./places";
 import { Icon, type IconName } from "./ui/icons";
 
@@ -17,7 +18,7 @@ interface Found {
 
 export function Finder({ opened, onClose }: { opened: boolean; onClose: () => void }) {
   const { t } = useTranslation();
-  const { canChange, isCluster } = useAccess();
+  const { me, canChange, isCluster } = useAccess();
   const goTo = useGoTo();
   const [typed, setTyped] = useState("");
   const [at, setAt] = useState(0);
@@ -35,7 +36,9 @@ export function Finder({ opened, onClose }: { opened: boolean; onClose: () => vo
     })),
   ];
   const words = typed.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = all.filter(({ key, name }) => words.every((word) => `${name} ${key}`.toLowerCase().includes(word)));
+  const found = all.filter(
+    ({ key, name, page }) => mayOpen(me, page) && words.every((word) => `${name} ${key}`.toLowerCase().includes(word)),
+  );
   const chosen = found[Math.min(at, found.length - 1)];
   const close = () => {
     setTyped("");

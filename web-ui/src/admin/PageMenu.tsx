@@ -1,7 +1,9 @@
 // The console's pages in collapsible groups. Opening a page expands its group.
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { useAccess } from "./access";
 import { PageLink, usePageName } from "./address";
+import { mayOpen } from "./duties";
 import { useFeaturesInUse } from "./in-use";
 import { type GroupName, PAGE_GROUPS, type PageName, PLACES } from "./places";
 import { Icon } from "./ui/icons";
@@ -12,6 +14,7 @@ const groupOf = (page: PageName) => GROUPS.find(([, pages]) => pages.includes(pa
 
 export function PageMenu({ onGo }: { onGo: () => void }) {
   const { t } = useTranslation();
+  const { me } = useAccess();
   const id = useId();
   const current = usePageName();
   const inUse: Partial<Record<PageName, boolean>> = useFeaturesInUse();
@@ -32,6 +35,8 @@ export function PageMenu({ onGo }: { onGo: () => void }) {
       {link("overview")}
       {GROUPS.map(([group, pages]) => {
         const isOpen = expanded[group] === true;
+        const listed = pages.filter((page) => mayOpen(me, page) && (page === current || inUse[page] !== false));
+        if (listed.length === 0) return null;
         return (
           <div key={group} className="ad-nav-group">
             <button
@@ -45,7 +50,7 @@ export function PageMenu({ onGo }: { onGo: () => void }) {
               <span>{t(`console.group.${group}`)}</span>
             </button>
             <div id={id + group} hidden={!isOpen}>
-              {pages.filter((page) => page === current || inUse[page] !== false).map(link)}
+              {listed.map(link)}
             </div>
           </div>
         );

@@ -4,15 +4,24 @@ import { useMediaQuery } from "@mantine/hooks";
 import { Outlet } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { me, updateMe } from "../api/calls";
+import * as calls from "../api/calls";
+import { refusedChange } from "../api/second-person";
+import { needTexts } from "../i18n";
 import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import { useFreshPage } from "../ui/fresh-page";
 import { useReloadGuard } from "../ui/new-version";
+import { lazyPart } from "../ui/part";
 import { useAccess } from "./access";
+import { usePageName } from "./address";
+import { mayOpen } from "./duties";
 import { Finder } from "./Finder";
 import { Notices } from "./Notices";
 import { PageMenu } from "./PageMenu";
 import { Icon } from "./ui/icons";
+
+const SecondPerson = lazyPart(
+  async () => (await Promise.all([import("./screens/compliance/SecondPerson"), needTexts("compliance")]))[0],
+);
 
 const UNSAVED = 'form, [role="dialog"]';
 /** The Updates page leads an update through its steps, and reloads by itself afterwards. */
@@ -24,13 +33,15 @@ const NARROW = "(max-width: 900px)";
 
 /** The account's language wins over the browser's choice at the next page load. If this fails, the choice lasts until then. */
 async function saveLanguage(locale: string): Promise<void> {
-  const { user } = await me();
-  if (user.locale !== "" && user.locale !== locale) await updateMe(user, { locale });
+  const { user } = await calls.me();
+  if (user.locale !== "" && user.locale !== locale) await calls.updateMe(user, { locale });
 }
 
 export function Shell() {
   const { t } = useTranslation();
-  const { canChange, server } = useAccess();
+  const { me, canChange, server } = useAccess();
+  const page = usePageName();
+  const refused = refusedChange.use();
   const narrow = useMediaQuery(NARROW, window.matchMedia(NARROW).matches, { getInitialValueInEffect: false });
   const [menu, setMenu] = useState(false);
   const [finding, setFinding] = useState(false);
@@ -74,7 +85,8 @@ export function Shell() {
       <main className="ad-main">
         <Notices />
         {canChange ? null : <div className="hf-note">{t("console.read_only")}</div>}
-        <Outlet />
+        {mayOpen(me, page) ? <Outlet /> : <div className="hf-note">{t("refusals.duty_required")}</div>}
+        {refused ? <SecondPerson change={refused} /> : null}
       </main>
       <Finder opened={finding} onClose={() => setFinding(false)} />
     </div>

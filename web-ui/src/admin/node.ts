@@ -1,6 +1,7 @@
 // Talks to one server of a pair by its address, whatever its part is: for what each of them has of its own.
 
 import { ApiError, NETWORK_ERROR, problemToError } from "../api/errors";
+import { noteRefusal } from "../api/second-person";
 import { getToken } from "../api/session";
 import { siteHeaders } from "../api/site";
 
@@ -29,6 +30,7 @@ export async function askNode<T>(node: string, path: string, { method = "GET", b
   }
   const answer = await response.json().catch(() => undefined);
   if (response.ok && answer !== undefined) return answer as T;
+  noteRefusal(answer, { method, path, body });
   throw problemToError(response.status, answer, response.headers);
 }
 

@@ -7,7 +7,7 @@ import type { IconName } from "./ui/icons";
 /** The groups of the menu. Pair, Sites and Change feed are listed only while in use (`in-use.ts`). */
 export const PAGE_GROUPS = {
   organisation: ["people", "channels", "files", "chat", "transfer"],
-  access: ["security", "directories", "audit"],
+  access: ["security", "directories", "audit", "compliance"],
   services: ["phones", "integrations", "assistants"],
   operations: ["backups", "updates", "settings", "jobs", "logs", "support", "pair", "sites", "feed", "servers"],
 } as const;
@@ -48,7 +48,7 @@ export const PLACES: Record<PageName, Place> = {
   },
   transfer: {
     icon: "download",
-    texts: "transfer",
+    texts: ["transfer", "compliance"],
     load: async () => {
       const texts = import("../exports").then(({ ready }) => ready());
       return (await Promise.all([import("./screens/transfer/Transfer"), texts]))[0];
@@ -99,6 +99,14 @@ export const PLACES: Record<PageName, Place> = {
     texts: "security",
     // Taking a text from a file has the words of the set-up page.
     load: async () => (await Promise.all([import("./screens/security/Audit"), needTexts("setup")]))[0],
+  },
+  compliance: {
+    icon: "archive",
+    texts: ["compliance", "security"],
+    load: async () => {
+      const texts = import("../exports").then(({ ready }) => ready());
+      return (await Promise.all([import("./screens/compliance/Compliance"), texts]))[0];
+    },
   },
   logs: { icon: "log", texts: "system", load: () => import("./screens/system/Logs") },
   jobs: { icon: "jobs", texts: "system", load: () => import("./screens/system/Jobs") },

@@ -15,6 +15,7 @@ export type ConsoleTexts =
   | "reach"
   | "security"
   | "system"
+  | "compliance"
   | "transfer"
   | "update";
 
@@ -34,6 +35,7 @@ offerTexts({
     reach: () => import("../i18n/locales/en.reach.json"),
     security: () => import("../i18n/locales/en.security.json"),
     system: () => import("../i18n/locales/en.system.json"),
+    compliance: () => import("../i18n/locales/en.compliance.json"),
     transfer: () => import("../i18n/locales/en.transfer.json"),
     update: () => import("../i18n/locales/en.update.json"),
   },
@@ -52,6 +54,7 @@ offerTexts({
     reach: () => import("../i18n/locales/zh-CN.reach.json"),
     security: () => import("../i18n/locales/zh-CN.security.json"),
     system: () => import("../i18n/locales/zh-CN.system.json"),
+    compliance: () => import("../i18n/locales/zh-CN.compliance.json"),
     transfer: () => import("../i18n/locales/zh-CN.transfer.json"),
     update: () => import("../i18n/locales/zh-CN.update.json"),
   },

@@ -12,6 +12,7 @@ import { find, findReadable } from "./node-search";
 import { backoffMs, departure, here, isReadOnly, learn, paired, pin } from "./nodes";
 import { noteAnswer, position } from "./position";
 import type { paths } from "./schema";
+import { noteRefusal } from "./second-person";
 import { demandFactor, FACTOR_NEEDED, getToken, setToken } from "./session";
 import { currentSite, isAwaitingSession, siteHeaders, siteVisit, WRONG_SITE } from "./site";
 
@@ -37,7 +38,7 @@ const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve,
 
 const call =
   (method: string) =>
-  (template: string, { params = {}, body }: Options = {}): Promise<Answer<unknown>> => {
+  async (template: string, { params = {}, body }: Options = {}): Promise<Answer<unknown>> => {
     const query = new URLSearchParams(params.query as Record<string, string>).toString();
     const path = template.replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(String(params.path?.[name])));
     const headers = new Headers(params.header as Record<string, string>);
@@ -47,7 +48,10 @@ const call =
       init.body = JSON.stringify(body);
     }
     const repeatable = isRepeatable(method, template);
-    return whileAtSite((visit) => exchange(query ? `${path}?${query}` : path, init, repeatable, visit));
+    const target = query ? `${path}?${query}` : path;
+    const answer = await whileAtSite((visit) => exchange(target, init, repeatable, visit));
+    noteRefusal(answer.error, { method, path: target.replace("/api/v1", ""), body });
+    return answer;
   };
 
 /** Fails as soon as the page leaves its site: neither the request nor its answer means anything at another. */

@@ -58,3 +58,10 @@ export const FACTOR_NEEDED = "second_factor_needed";
 export function demandFactor(): void {
   window.dispatchEvent(new Event(FACTOR_NEEDED));
 }
+
+export const ME_CHANGED = "holdfast:me-changed";
+
+/** Makes the gate fetch `/me` again, after a change of duties or sign-in rules. */
+export function reloadMe(): void {
+  window.dispatchEvent(new Event(ME_CHANGED));
+}

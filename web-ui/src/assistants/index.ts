@@ -6,7 +6,7 @@ import { offerErrorTexts } from "../ui/error-text";
 import { answers, clearAnswers, finishAnswer, receivePart, refreshAnswers } from "./answers";
 import type { AnswerPart } from "./calls";
 import { changedCase } from "./desk/cases";
-import { clearJobs } from "./jobs";
+import { clearJobs, dismissJob, summaryKey } from "./jobs";
 import { refreshOverview } from "./load";
 
 export { messageActions } from "./actions";
@@ -38,6 +38,7 @@ export function handleEvent(event: LiveEvent): void {
   if (event.event === "message.created" && event.message.automatic?.question_id)
     finishAnswer(event.message.automatic.question_id, event.message.sender_id);
   if (answers.get().some((answer) => mayCancel(event, answer))) void refreshAnswers();
+  if (event.event === "messages.expired") dismissJob(summaryKey(event.channel_id));
   if (event.event === "case.updated") {
     changedCase.put(event.channel_id);
     void refreshOverview();

@@ -17,6 +17,7 @@ import type { Me, ServerInfo } from "../api/types";
 import { holdFocus, releaseFocusSoon } from "../sites/focus";
 import { loadSites } from "../sites/load";
 import { LiveContext, LiveStore } from "../store/live";
+import { refreshQueries } from "../store/queries";
 import { FailurePage } from "../ui/failure";
 import { setAddress } from "./address";
 import { createChatRouter } from "./router";
@@ -62,7 +63,7 @@ export default function ChatApp({ server, me }: { server: ServerInfo; me: Me }) 
       setAttempt((count) => count + 1);
       releaseFocusSoon();
     };
-    const starting = new LiveStore(me, restart, () => void queries.invalidateQueries());
+    const starting = new LiveStore(me, restart, () => void refreshQueries(queries));
     let dropped = false;
     setFailure(null);
     learn(server.addresses);

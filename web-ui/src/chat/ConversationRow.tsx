@@ -8,7 +8,7 @@ import { lately, number } from "../i18n/format";
 import { usePeople } from "../people/load";
 import { useNewest } from "../store/hooks";
 import { useLive, useOnline } from "../store/live";
-import { callCount, directPeer, isAmongPeople, unreadCount } from "../store/state";
+import { callCount, directPeer, expiredCount, isAmongPeople, unreadCount } from "../store/state";
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
 import { useToday } from "../ui/today";
@@ -142,6 +142,7 @@ function LastLine({ entry, active, inView }: Pick<Props, "entry" | "active" | "i
   const fetched = useNewest(id, inView && !last && !(active && !loaded));
   const message = last ?? fetched;
   const meId = useLive((state) => state.me.id);
+  if (message?.expired || (lastSeq > 0 && expiredCount(entry.channel) >= lastSeq)) return t("retention.expired");
   if (!message) return lastSeq === 0 ? t("nav.nothing_yet") : "\u00a0";
   const text = message.deleted_ms == null ? lineOf(message, t) : t("chat.deleted");
   const named = kind !== "direct" || message.sender_id === meId;

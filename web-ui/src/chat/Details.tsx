@@ -20,6 +20,7 @@ import { Icon } from "../ui/icons";
 import { useWebhookPart } from "../webhooks/load";
 import { Members } from "./Members";
 import { channelIcon, useNames } from "./names";
+import { RetentionRule } from "./RetentionRule";
 import { useGo } from "./router";
 
 type Asking = { what: "leave" | "archive" } | { what: "remove" | "suspend"; userId: string } | null;
@@ -75,6 +76,7 @@ export function Details({ entry, title }: { entry: ChannelEntry; title: string }
         <forward.AddPeople entry={entry} />
       ) : null}
       <NotifyChoice entry={entry} />
+      <RetentionRule channelId={channel.id} />
       {sidebar ? <sidebar.Place entry={entry} /> : null}
       {manage && !direct && !channel.archived && pictures ? (
         <pictures.Choose of={{ channel_id: channel.id }} picture={channel.picture}>

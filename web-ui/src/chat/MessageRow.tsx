@@ -37,7 +37,26 @@ interface Props {
   onEdit: (seq: number | null) => void;
 }
 
-export const MessageRow = memo(function MessageRow({ message, grouped, marked, editing, onEdit }: Props) {
+export const MessageRow = memo(function MessageRow(props: Props) {
+  return props.message.expired ? <ExpiredRow message={props.message} /> : <FullRow {...props} />;
+});
+
+/** It has no sender or text any more, but may still have replies. */
+function ExpiredRow({ message }: { message: Message }) {
+  const { t } = useTranslation();
+  const threads = useThreads();
+  return (
+    <article className="ch-msg" data-seq={message.seq} data-row="" tabIndex={-1} aria-label={t("retention.expired")}>
+      <div className="ch-gutter" />
+      <div className="ch-text">
+        <p className="ch-gone">{t("retention.expired")}</p>
+        {threads ? <threads.Told message={message} /> : null}
+      </div>
+    </article>
+  );
+}
+
+function FullRow({ message, grouped, marked, editing, onEdit }: Props) {
   const { t } = useTranslation();
   const store = useStore();
   const sender = useLive((state) => state.users[message.sender_id]);
@@ -137,7 +156,7 @@ export const MessageRow = memo(function MessageRow({ message, grouped, marked, e
       ) : null}
     </article>
   );
-});
+}
 
 /** The frame of a row: picture or time on the left, name above. */
 export function MessageHead({

@@ -26,7 +26,15 @@ import { parentPage } from "../embed/parent";
 import { dayName, dayNumber } from "../i18n/format";
 import { useLive, useStore } from "../store/live";
 import { endsByReading, isPersonal } from "../store/notifications";
-import { directPeer, entryOf, firstUnread, isAmongPeople, isWrittenBy, unreadCount } from "../store/state";
+import {
+  directPeer,
+  entryOf,
+  expiredCount,
+  firstUnread,
+  isAmongPeople,
+  isWrittenBy,
+  unreadCount,
+} from "../store/state";
 import { firstSeq, lastSeq } from "../store/timeline";
 import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
@@ -350,6 +358,9 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
               ) : (
                 (start ?? <Start entry={entry} title={title} />)
               )}
+              {!timeline.hasBefore && expiredCount(entry.channel) > 0 ? (
+                <p className="hf-empty">{t("retention.older_expired")}</p>
+              ) : null}
               {rows.map(({ message, newDay, grouped }) => (
                 <Fragment key={message.seq}>
                   {newDay ? <Day atMs={message.created_ms} today={today} onChoose={jump} /> : null}
@@ -463,7 +474,7 @@ function Start({ entry, title }: { entry: ChannelEntry; title: string }) {
   const direct = isAmongPeople(entry);
   const isAssistant = useIsAssistant(useLive((state) => directPeer(entry, state.me.id)));
   const hint = isAssistant ? t("automatic.start_hint") : entry.channel.last_seq === 0 ? t("chat.start_hint") : "";
-  if (entry.channel.desk_id) return null;
+  if (entry.channel.desk_id || expiredCount(entry.channel) > 0) return null;
   return (
     <div className="ch-start">
       <h2>{direct ? t("chat.start_direct", { name: title }) : t("chat.start", { name: title })}</h2>

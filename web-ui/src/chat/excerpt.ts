@@ -7,8 +7,12 @@ const CHARS_MAX = 200;
 const WORD_OR_EMPHASIS = /[\p{L}\p{N}]+[*_]?|([*_])(\S(?:.*?\S)??)\1(?![\p{L}\p{N}])/gu;
 
 /** What was said, or that something was sent without a word. */
-export function lineOf(message: Pick<Message, "body" | "files" | "transcript" | "added">, t: TFunction): string {
+export function lineOf(
+  message: Pick<Message, "body" | "files" | "transcript" | "added" | "expired">,
+  t: TFunction,
+): string {
   const { body, files } = message;
+  if (message.expired) return t("retention.expired");
   // Their bodies are in the sender's language, for programs.
   if (message.transcript) return t("chat.sent_transcript");
   if (message.added) return t("chat.added_people");

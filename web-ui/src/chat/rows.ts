@@ -17,7 +17,7 @@ export function placeRows(messages: readonly Message[], line: number | null): Pl
   let day: number | undefined;
   return messages.map((message) => {
     // What arrived late stands where it arrived: it begins no day and no group.
-    const today = message.late ? day : dayNumber(message.created_ms);
+    const today = message.late || message.expired ? day : dayNumber(message.created_ms);
     const newDay = today !== day;
     day = today;
     // A forwarded message stands apart too: the sender's next line would read as the words of its author.

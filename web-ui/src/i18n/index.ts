@@ -10,6 +10,7 @@ import type buttons from "./locales/en.buttons.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
 import type cluster from "./locales/en.cluster.json";
+import type compliance from "./locales/en.compliance.json";
 import type console from "./locales/en.console.json";
 import type contacts from "./locales/en.contacts.json";
 import type directories from "./locales/en.directories.json";
@@ -86,6 +87,7 @@ declare module "i18next" {
         typeof threads &
         typeof sidebar &
         typeof slash &
+        typeof compliance &
         typeof console &
         typeof overview &
         typeof pairing &

@@ -107,6 +107,9 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
         ) : error && error.status !== 429 ? (
           <ErrorNote error={error} />
         ) : null}
+        {error?.code === "login_failed" && server.lock_minutes ? (
+          <small className="hf-dim">{t("login.lock", { count: server.lock_minutes })}</small>
+        ) : null}
         <Button type="submit" size="md" fullWidth loading={busy} disabled={left > 0}>
           {t("login.submit")}
         </Button>

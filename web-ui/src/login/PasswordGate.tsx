@@ -1,4 +1,4 @@
-// Shown instead of the chat while the account still has a password that an administrator chose.
+// Shown instead of the chat while the account has an expired password, or one that an administrator chose.
 import { Button } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
@@ -9,8 +9,9 @@ import { Frame } from "./Frame";
 
 export default function PasswordGate({ server, me, onDone }: { server: ServerInfo; me: Me; onDone: () => void }) {
   const { t } = useTranslation();
+  const cause = me.password_expired ? "expired" : "must";
   return (
-    <Frame title={t("password.must_title")} subtitle={t("password.must_intro")}>
+    <Frame title={t(`password.${cause}_title`)} subtitle={t(`password.${cause}_intro`)}>
       <ChangePassword username={me.user.username} minChars={server.min_password_chars} onDone={onDone}>
         <Button variant="subtle" onClick={() => void calls.logout().finally(() => setToken(null))}>
           {t("common.logout")}

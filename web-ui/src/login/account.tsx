@@ -3,6 +3,7 @@ import { PasswordInput, TextInput } from "@mantine/core";
 import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { ApiError } from "../api/errors";
+import { serverInfo } from "../api/server-info";
 import { useErrorText } from "../ui/error-text";
 import { errorField } from "./fields";
 
@@ -134,12 +135,14 @@ export function NewPassword({
 }) {
   const { t } = useTranslation();
   const mismatch = value.repeat !== "" && value.repeat !== value.password;
+  const classes = serverInfo.use()?.password_classes ?? 0;
+  const hint = t("password.hint", { count: minChars });
   const toggle = { "aria-label": t("password.show") };
   return (
     <>
       <PasswordInput
         label={label}
-        description={t("password.hint", { count: minChars })}
+        description={classes > 1 ? `${hint} ${t("password.classes", { classes })}` : hint}
         autoComplete="new-password"
         required
         withAsterisk={false}

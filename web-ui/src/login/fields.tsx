@@ -9,6 +9,8 @@ const FIELD_OF_CODE: Record<string, string> = {
   weak_password: "password",
   password_too_short: "password",
   password_too_long: "password",
+  password_too_simple: "password",
+  password_reused: "password",
   password_common: "password",
   password_is_username: "password",
 };

@@ -11,9 +11,11 @@ export function Above({ message }: { message: Message }) {
   const names = useNames();
   const show = useShow();
   const { quote, forwarded, copy_of: reply } = message;
+  const gone = t(quote?.expired ? "retention.expired" : "chat.deleted");
+  const text = quote?.deleted === false ? excerpt(quote.body) || quote.file : gone;
   return (
     <>
-      {quote && reply ? (
+      {quote && reply && quote.seq > 0 ? (
         <button
           type="button"
           className="mk-quote"
@@ -21,8 +23,12 @@ export function Above({ message }: { message: Message }) {
           onClick={() => show({ ...reply, root: { channel_id: message.channel_id, seq: quote.seq } })}
         >
           <strong>{t("marks.replied")}</strong>
-          <span dir="auto">{quote.deleted ? t("chat.deleted") : excerpt(quote.body) || quote.file}</span>
+          <span dir="auto">{text}</span>
         </button>
+      ) : quote?.expired ? (
+        <span className="mk-quote">
+          <span>{text}</span>
+        </span>
       ) : quote ? (
         <button
           type="button"
@@ -31,7 +37,7 @@ export function Above({ message }: { message: Message }) {
           onClick={() => show({ ...message, seq: quote.seq })}
         >
           <strong dir="auto">{names(quote.sender_id)}</strong>
-          <span dir="auto">{quote.deleted ? t("chat.deleted") : excerpt(quote.body) || quote.file}</span>
+          <span dir="auto">{text}</span>
         </button>
       ) : null}
       {forwarded && !message.transcript ? (

@@ -8,8 +8,10 @@ const prefixOf = (userId: string) => `holdfast.beside.${userId}.`;
 export function saveBeside(userId: string, channelId: string, beside: Beside): void {
   const key = prefixOf(userId) + channelId;
   const isEmpty = !Object.values({ ...beside, quote_site: null }).some(Boolean);
+  // What the quoted message itself quotes is not shown, and may expire sooner.
+  const quote = beside.quote && { ...beside.quote, quote: undefined };
   attempt(
-    () => (isEmpty ? localStorage.removeItem(key) : localStorage.setItem(key, JSON.stringify(beside))),
+    () => (isEmpty ? localStorage.removeItem(key) : localStorage.setItem(key, JSON.stringify({ ...beside, quote }))),
     undefined,
   );
 }

@@ -1,5 +1,6 @@
 // A message can be held in a timeline, as a conversation's last line and as a thread's root. Every change goes to all three.
 import type { Channel, Message } from "../api/types";
+import { channelOf } from "./place";
 import type { LiveState } from "./state";
 import { lastSeq } from "./timeline";
 
@@ -52,4 +53,19 @@ export function expireImported(state: LiveState, { id, importing, last_seq }: Ch
 export function expireCopies(state: LiveState): LiveState {
   const epochs = Object.keys(state.channels).map((id) => [id, (state.memberEpoch[id] ?? 0) + 1]);
   return { ...state, timelines: {}, newest: {}, memberEpoch: { ...state.memberEpoch, ...Object.fromEntries(epochs) } };
+}
+
+/** Drops what may hold a message that retention has deleted. Whatever shows it fetches it again. */
+export function dropExpired(state: LiveState, channelId: string, beforeMs: number): LiveState {
+  // A quote does not say how old it is.
+  const isStale = (message: Message) =>
+    channelOf(message) === channelId && (message.created_ms < beforeMs || message.quote?.deleted === false);
+  const without = <Held>(all: Readonly<Record<string, Held>>, drops: (held: Held) => boolean) =>
+    Object.fromEntries(Object.entries(all).filter(([, held]) => !drops(held)));
+  return {
+    ...state,
+    timelines: without(state.timelines, ({ messages }) => messages.some(isStale)),
+    newest: without(state.newest, isStale),
+    roots: without(state.roots, isStale),
+  };
 }

@@ -7,7 +7,7 @@ import type { LiveState } from "./state";
 type Put<Value> = (state: LiveState, value: Value) => LiveState;
 
 export class Fetcher {
-  /** Counts the resyncs. */
+  /** Counts the resyncs and expiries. */
   generation = 0;
   /** For each request under way, the events that its answer may lack. */
   private readonly missed = new Set<LiveEvent[]>();
@@ -20,7 +20,7 @@ export class Fetcher {
     if (event.event !== "typing") for (const events of this.missed) events.push(event);
   }
 
-  /** Events were lost, so every request under way is made again. */
+  /** Events were lost or messages have expired, so every request under way is made again. */
   expire(): void {
     this.generation += 1;
   }

@@ -28,7 +28,8 @@ import { heldSites, loadSites } from "../sites/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
 import { loadBeside, saveBeside } from "./beside";
-import { expireCopies, expireImported } from "./copies";
+import { dropExpired, expireCopies, expireImported } from "./copies";
+import { dropExpiredQuotes } from "./expired-quotes";
 import { Fetcher } from "./fetcher";
 import { loadOutbox } from "./keep";
 import { expireLabels, forgetLabels } from "./namesakes";
@@ -44,6 +45,7 @@ import {
   type Beside,
   entryOf,
   initialState,
+  isThreadUnread,
   type LiveState,
   messageIdAt,
   type OutboxItem,
@@ -60,6 +62,8 @@ const PAGE_ROWS = 60;
 const COUNT_PAUSE_MS = 400;
 const READ_PAUSE_MS = 400;
 const TYPING_PAUSE_MS = 3_000;
+/** Channels expire one after another, and share a refresh within this time. */
+const EXPIRY_PAUSE_MS = 1_000;
 const WAITING_RETRY_MS = 15_000;
 
 /** Lets a part that comes later do something, once it is there. */
@@ -82,6 +86,7 @@ export class LiveStore {
   private readonly typingSentMs = new Map<string, number>();
   private ticker: ReturnType<typeof setInterval> | undefined;
   private catchUpTimer: ReturnType<typeof setTimeout> | undefined;
+  private expiryTimer: ReturnType<typeof setTimeout> | undefined;
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
   private unlistedThreads = new UnlistedThreads();
@@ -92,7 +97,7 @@ export class LiveStore {
 
   /**
    * `onReplaced`: the server's history is not the one that this store has, so a new store is needed.
-   * `onExpired`: events were lost, so what is cached outside the store is outdated.
+   * `onExpired`: events were lost or messages have expired, so what is cached outside the store is outdated.
    */
   constructor(
     private readonly me: Me,
@@ -144,6 +149,7 @@ export class LiveStore {
         this.fetcher.hear(event);
         const held = event.event === "channel.updated" ? expireImported(this.state, event.channel) : this.state;
         this.set(reduce.reduceEvent(held, event, Date.now()));
+        if (event.event === "messages.expired") this.expire(event.channel_id, event.before_ms);
         if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
           withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
@@ -192,6 +198,7 @@ export class LiveStore {
     this.stopped = true;
     this.sender.stop();
     clearInterval(this.ticker);
+    clearTimeout(this.expiryTimer);
     clearTimeout(this.catchUpTimer);
     for (const timer of this.readTimers.values()) clearTimeout(timer);
     onWatched(undefined);
@@ -532,7 +539,33 @@ export class LiveStore {
     this.needUsers(
       list.items.flatMap(({ channel }) => [...channel.direct_user_ids, ...(channel.group?.user_ids ?? [])]),
     );
+    this.checkQuotes();
     return list;
+  }
+
+  private checkQuotes(): void {
+    void this.fetcher.inBackground(`quotes ${this.fetcher.generation}`, () => dropExpiredQuotes(this));
+  }
+
+  /** Not part of the reducer, which is applied again to fetched pages and would drop them. */
+  private expire(channelId: string, beforeMs: number): void {
+    this.fetcher.expire();
+    this.set(dropExpired(this.state, channelId, beforeMs));
+    this.expiryTimer ??= setTimeout(async () => {
+      this.expiryTimer = undefined;
+      // The event does not say which replies have expired.
+      const { threads, channels } = this.state;
+      const isDoubtful = Object.values(threads).some(
+        (thread) =>
+          isThreadUnread(thread) && thread.root.seq < (channels[thread.root.channel_id]?.channel.first_seq ?? 0),
+      );
+      if (isDoubtful) await this.fetcher.inBackground("snapshot", () => this.fetchAll());
+      if (this.stopped) return;
+      this.checkQuotes();
+      this.onExpired();
+      this.notifications.catchUp();
+      withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
+    }, EXPIRY_PAUSE_MS);
   }
 
   private async resync(): Promise<string> {

@@ -8,6 +8,8 @@ import type { LiveState } from "./state";
 const ONE_BY_ONE_MAX = 20;
 /** How long an account that the server did not give is not requested again. */
 const MISSING_MS = 30_000;
+/** The sender of an expired message. */
+const NOBODY = "0";
 
 export class People {
   private readonly requested = new Set<string>();
@@ -22,7 +24,7 @@ export class People {
   /** Fetches those who are unknown. */
   need(ids: readonly string[]): void {
     const { users } = this.get();
-    const missing = [...new Set(ids)].filter((id) => !users[id] && !this.requested.has(id));
+    const missing = [...new Set(ids)].filter((id) => id !== NOBODY && !users[id] && !this.requested.has(id));
     for (const id of missing) {
       this.requested.add(id);
       setTimeout(() => this.requested.delete(id), MISSING_MS);

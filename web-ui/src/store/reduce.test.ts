@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { ChannelEntry, Message, User } from "../api/types";
+import { dropExpired } from "./copies";
 import * as reduce from "./reduce";
-import { initialState, type LiveState, unreadCount } from "./state";
+import { entryOf, initialState, type LiveState, replyCount, unreadCount } from "./state";
 
 const person = (id: string, over: Partial<User> = {}): User => ({
   id,
@@ -206,4 +207,62 @@ test("an away reply in the user's name leaves the conversation unread", () => {
   const reply = message(2, { sender_id: "1", automatic: { kind: "away", end: "done", citations: [], links: [] } });
   const next = reduce.reduceEvent(state, { event: "message.created", pos: "1", message: reply }, 0);
   expect(next.channels["7"]?.member.read_seq).toBe(0);
+});
+
+describe("expiry", () => {
+  const expired = (first_seq: number) =>
+    ({ event: "messages.expired", pos: "9", channel_id: "7", first_seq, before_ms: first_seq }) as const;
+  const page = (items: Message[], first_seq: number, last_seq: number) => ({
+    items,
+    first_seq,
+    last_seq,
+    has_before: false,
+    has_after: false,
+    pos: "9",
+  });
+  const unread = (state: LiveState) => unreadCount(state.channels["7"] as ChannelEntry);
+  const showing = (...items: Message[]) =>
+    reduce.pageFetched(start(), "7", page(items, 1, items.at(-1)?.seq ?? 0), "replace");
+
+  test("expired messages are not unread, even if marked so, and older news does not bring them back", () => {
+    let state = reduce.reduceEvent(reduce.putEntry(start(), entry("7", 10, 3)), expired(8), 0);
+    expect(unread(state)).toBe(3);
+    state = reduce.putUnreadMark(state, "7", { seq: 2, read_seq: 7 });
+    state = reduce.reduceEvent(reduce.putEntry(state, entry("7", 10, 3)), expired(5), 0);
+    state = reduce.reduceEvent(state, { event: "channel.updated", pos: "8", channel: entry("7", 10, 3).channel }, 0);
+    expect(unread(state)).toBe(3);
+  });
+
+  test("a conversation that has expired completely has no gap to fill", () => {
+    const state = reduce.pageFetched(showing(message(3)), "7", page([], 10, 9), "after");
+    expect(state.timelines["7"]).toEqual({ messages: [], hasBefore: false, hasAfter: false });
+    expect(unread(state)).toBe(0);
+  });
+
+  test("a page that starts above the window replaces it", () => {
+    const state = reduce.pageFetched(showing(message(3)), "7", page([message(9)], 9, 9), "after");
+    expect(state.timelines["7"]).toEqual({ messages: [message(9)], hasBefore: false, hasAfter: false });
+  });
+
+  test("no copy keeps the text, and unaffected timelines stay", () => {
+    const old = message(3, { body: "marigold" });
+    const quoting = message(9, { quote: { seq: 3, sender_id: "2", body: old.body, deleted: false } });
+    const reply = { ...old, channel_id: "70", root: { channel_id: "7", seq: 3 } };
+    let state = reduce.messagesSeen({ ...showing(quoting), roots: { 70: old } }, [quoting, reply]);
+    state = reduce.pageFetched(state, "70", page([reply], 1, 3), "replace");
+    expect(JSON.stringify(dropExpired(state, "7", 5))).not.toContain("marigold");
+    expect(dropExpired(state, "8", 5)).toEqual(state);
+    expect(dropExpired(showing(message(9)), "7", 5).timelines).toHaveProperty("7");
+  });
+
+  test("a thread has its own first reply", () => {
+    const thread = { id: "70", last_seq: 5, last_ms: 0, people: [], deleted_seqs: [1, 4] };
+    const state = reduce.putThread(reduce.reduceEvent(start(), expired(4), 0), {
+      root: message(1, { thread }),
+      read_seq: 0,
+      quiet: false,
+    });
+    expect(unreadCount(entryOf(state, "70") as ChannelEntry)).toBe(3);
+    expect(replyCount({ ...thread, first_seq: 3 })).toBe(2);
+  });
 });

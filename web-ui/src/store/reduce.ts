@@ -2,7 +2,7 @@
 // a resume and a fetched state may already contain them.
 
 import type { ThreadEntry } from "../api/calls";
-import type { ChannelEntry, Message, MessagePage, Sidebar, User } from "../api/types";
+import type { Channel, ChannelEntry, Message, MessagePage, Sidebar, User } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
 import { isReadBySending } from "./client-id";
 import { updateQuotes, withMessage } from "./copies";
@@ -26,6 +26,8 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
       return messageCreated(state, event.message);
     case "message.updated":
       return withMessage(updateQuotes(state, event.message), event.message, (held) => newerOf(held, event.message));
+    case "messages.expired":
+      return raiseFirstSeq(state, event.channel_id, event.first_seq);
     case "channel.created":
       return putEntry(state, event.entry);
     case "channel.updated":
@@ -34,7 +36,7 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
           ? entry
           : {
               ...entry,
-              channel: { ...event.channel, last_seq: Math.max(event.channel.last_seq, entry.channel.last_seq) },
+              channel: { ...event.channel, ...highestSeqs(event.channel, entry.channel) },
             },
       );
     case "member.added":
@@ -89,6 +91,21 @@ export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): L
   }
 }
 
+/** Both ends of a conversation only move forward. */
+function highestSeqs(one: Channel, other: Channel): Pick<Channel, "first_seq" | "last_seq"> {
+  const first_seq = Math.max(one.first_seq ?? 0, other.first_seq ?? 0);
+  return { ...(first_seq ? { first_seq } : {}), last_seq: Math.max(one.last_seq, other.last_seq) };
+}
+
+/** The messages below `first_seq` of a conversation or thread have expired, so they count as read. */
+function raiseFirstSeq(state: LiveState, id: string, first_seq: number): LiveState {
+  if (first_seq <= (entryOf(state, id)?.channel.first_seq ?? 0)) return state;
+  const next = state.threads[id]
+    ? withThread(state, id, (thread) => ({ ...thread, first_seq }))
+    : withEntry(state, id, (entry) => ({ ...entry, channel: { ...entry.channel, first_seq } }));
+  return readTo(next, id, first_seq - 1);
+}
+
 function messageCreated(held: LiveState, message: Message): LiveState {
   const state = message.root ? answered(held, message, message.root) : held;
   let next = withEntry(state, message.channel_id, (entry) =>
@@ -135,6 +152,7 @@ export function putThreads(state: LiveState, threads: Readonly<Record<string, Th
     const read = Math.max(held?.read_seq ?? 0, thread.read_seq ?? 0);
     next[id] = {
       ...thread,
+      first_seq: thread.first_seq ?? held?.first_seq,
       // A reply may have come while the thread was being fetched.
       last_seq: Math.max(held?.last_seq ?? 0, thread.last_seq, state.newest[id]?.seq ?? 0),
       last_ms: Math.max(held?.last_ms ?? 0, thread.last_ms),
@@ -218,7 +236,7 @@ function mergeEntry(held: ChannelEntry | undefined, entry: ChannelEntry): Channe
   return {
     channel: {
       ...channel,
-      last_seq: Math.max(held.channel.last_seq, entry.channel.last_seq),
+      ...highestSeqs(held.channel, entry.channel),
       last_ms: Math.max(held.channel.last_ms, entry.channel.last_ms),
     },
     member: { ...entry.member, read_seq: Math.max(held.member.read_seq, entry.member.read_seq) },
@@ -287,7 +305,7 @@ export function pageFetched(state: LiveState, channelId: string, page: MessagePa
   const known = entryOf(state, channelId)?.channel.last_seq ?? 0;
   const newest = Math.max(known, page.last_seq);
   const timeline = mergePage(state.timelines[channelId], page, merge, newest);
-  const next = withEntry(state, channelId, (entry) =>
+  const next = withEntry(raiseFirstSeq(state, channelId, page.first_seq ?? 0), channelId, (entry) =>
     newest > entry.channel.last_seq ? { ...entry, channel: { ...entry.channel, last_seq: newest } } : entry,
   );
   const sent = new Set(page.items.filter((message) => message.sender_id === state.me.id).map((m) => m.client_id));

@@ -92,6 +92,8 @@ export interface OutboxItem {
 /** The answers to a message: those that this user follows, and what is open. */
 export interface Thread {
   root: { channel_id: string; seq: number };
+  /** The replies below it have expired. */
+  first_seq?: number | null | undefined;
   last_seq: number;
   last_ms: number;
   /** null: this user does not follow it. */
@@ -173,12 +175,12 @@ export function entryOf(state: Pick<LiveState, "channels" | "threads">, id: stri
   if (!thread || !parent) return parent;
   const held = shaped.get(thread);
   if (held?.parent === parent) return held.entry;
-  const { last_seq, last_ms, read_seq, deleted_seqs = [], own_seqs = [] } = thread;
+  const { first_seq, last_seq, last_ms, read_seq, deleted_seqs = [], own_seqs = [] } = thread;
   const entry = {
     ...parent,
     deleted_seqs,
     own_seqs,
-    channel: { ...parent.channel, id, last_seq, last_ms },
+    channel: { ...parent.channel, id, first_seq, last_seq, last_ms },
     member: { ...parent.member, read_seq: read_seq ?? last_seq },
     unread_from: thread.unread_from ?? undefined,
   };
@@ -205,8 +207,14 @@ function skippedSeqs(
 /** The server looks for deleted replies among this many of the newest. */
 const DELETED_REPLIES_WINDOW = 100;
 
-export const replyCount = ({ last_seq, deleted_seqs = [] }: NonNullable<Message["thread"]>): number =>
-  last_seq - deleted_seqs.filter((seq) => seq > last_seq - DELETED_REPLIES_WINDOW).length;
+/** How many messages at the start of a conversation or thread have expired. */
+export const expiredCount = ({ first_seq }: Pick<Thread, "first_seq">): number => (first_seq ?? 1) - 1;
+
+export function replyCount(thread: NonNullable<Message["thread"]>): number {
+  const { last_seq, deleted_seqs = [] } = thread;
+  const after = Math.max(expiredCount(thread), last_seq - DELETED_REPLIES_WINDOW);
+  return last_seq - expiredCount(thread) - deleted_seqs.filter((seq) => seq > after).length;
+}
 
 /** How many of the threads that this user follows have answers to be read. */
 export function unreadThreads({ threads, channels }: Pick<LiveState, "channels" | "threads">): number {
@@ -215,8 +223,8 @@ export function unreadThreads({ threads, channels }: Pick<LiveState, "channels" 
 }
 
 /** Up to where it counts as read: the read mark, or what comes before the message from which on one wants to read again. */
-export const readUpTo = ({ member, unread_from: from }: ChannelEntry): number =>
-  from?.read_seq === member.read_seq ? from.seq - 1 : member.read_seq;
+export const readUpTo = ({ channel, member, unread_from: from }: ChannelEntry): number =>
+  Math.max(expiredCount(channel), from?.read_seq === member.read_seq ? from.seq - 1 : member.read_seq);
 
 /** How many messages are to be read; one that was taken back is not. */
 export function unreadCount(entry: ChannelEntry): number {

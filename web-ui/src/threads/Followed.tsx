@@ -48,14 +48,15 @@ function Line({ root }: { root: Message }) {
   const { t } = useTranslation();
   const go = useGo();
   const titles = useTitles();
-  const name = useNames()(root.sender_id);
+  const names = useNames();
+  const name = root.expired ? "" : names(root.sender_id);
   const entry = useLive((state) => state.channels[root.channel_id]);
   const draft = useLive((state) => state.drafts[root.thread?.id ?? ""]);
   if (!entry) return null;
   return (
     <li>
       <button type="button" className="th-line" onClick={() => go.thread(root)}>
-        <Avatar id={root.sender_id} name={name} size={32} />
+        {root.expired ? null : <Avatar id={root.sender_id} name={name} size={32} />}
         <span>
           <small dir="auto">{titles(entry)}</small>
           <strong dir="auto">{name}</strong>

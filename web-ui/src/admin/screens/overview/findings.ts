@@ -24,6 +24,9 @@ export const ACTS = {
   phones: ["phones", {}],
   files: ["files", {}],
   syslog: ["audit", { tab: "syslog" }],
+  retention: ["compliance", { tab: "retention" }],
+  scrub: ["compliance", { tab: "scrub" }],
+  duties: ["compliance", { tab: "duties" }],
   updates: ["updates", {}],
   jobs: ["jobs", {}],
   support: ["support", {}],
@@ -124,6 +127,14 @@ export const FINDINGS: Record<string, ActName> = {
   integrations_paused: "integrations",
   knowledge_paused: "assistants",
   syslog_failing: "syslog",
+  expiry_paused: "retention",
+  expiry_late: "retention",
+  outside_zone_late: "retention",
+  holds_without_backup: "backups",
+  scrub_late: "scrub",
+  retention_list_failing: "backups",
+  owner_signed_in: "duties",
+  duty_vacant: "duties",
   no_backups: "add_target",
   backups_paused: "backups",
   backup_pending: "back_up",
@@ -158,11 +169,14 @@ export const UNDER_WAY = new Set([
 /** The names of these findings are too long for a title, and are listed below it. */
 export const LISTED = new Set(["policy_differs", "policy_left_behind"]);
 
+/** The names of these findings are English text or codes, so they are left to the page that the finding leads to. */
+const UNNAMED = new Set(["files_missing", "expiry_paused", "duty_vacant"]);
+
 /** A title has room for so many names. */
 const NAMES_MAX = 3;
 
-/** The names in a finding's title. Missing files are described in English there, so they are left to the Files page. */
+/** The names in a finding's title. */
 export function titleNames({ code, names }: { code: string; names: readonly string[] }, separator: string): string {
-  if (code === "files_missing" || LISTED.has(code)) return "";
+  if (UNNAMED.has(code) || LISTED.has(code)) return "";
   return names.slice(0, NAMES_MAX).join(separator) + (names.length > NAMES_MAX ? "…" : "");
 }

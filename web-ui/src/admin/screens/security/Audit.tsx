@@ -16,6 +16,8 @@ import { Filters } from "./Filters";
 import { misfit, trailOf } from "./filters";
 import { useActor } from "./names";
 import "./security.css";
+import { useAccess } from "../../access";
+import { mayRead } from "../../duties";
 import { Syslog } from "./Syslog";
 import { useTrail } from "./trail";
 
@@ -26,7 +28,8 @@ const MEASURE = { enough: 25, limit: 50, rounds: 20 };
 export default function Audit() {
   const { t } = useTranslation();
   const { params, change } = useAddress();
-  const tab = params.tab === "syslog" || params.do === "syslog" ? "syslog" : "records";
+  const hasRecords = mayRead(useAccess().me, "audit");
+  const tab = !hasRecords || params.tab === "syslog" || params.do === "syslog" ? "syslog" : "records";
   return (
     <Page
       title={t("console.page.audit")}
@@ -35,7 +38,7 @@ export default function Audit() {
     >
       <Tabs value={tab} keepMounted={false} onChange={(next) => change({ tab: next ?? "", do: "" })}>
         <Tabs.List mb="md">
-          <Tabs.Tab value="records">{t("security.audit.records_tab")}</Tabs.Tab>
+          {hasRecords ? <Tabs.Tab value="records">{t("security.audit.records_tab")}</Tabs.Tab> : null}
           <Tabs.Tab value="syslog">{t("security.syslog.tab")}</Tabs.Tab>
         </Tabs.List>
         <Tabs.Panel value="records">

@@ -17,7 +17,7 @@ export function Deed({ act }: { act: Act }) {
   const [group] = act.action.split(".");
   // The people and channels that a record names by their ids.
   const targetOf = (kind: string) =>
-    (group === "app" || group === "bot" || group === "case") && act.target_kind === kind ? act.target_id : null;
+    ["app", "bot", "case", "duty"].includes(group ?? "") && act.target_kind === kind ? act.target_id : null;
   const person = usePerson(
     text(record, "user_id") || text(record, "sender_id") || text(record, "requester_id") || targetOf("user"),
   );
@@ -45,7 +45,7 @@ export function Deed({ act }: { act: Act }) {
       text(record, "name") ||
       text(record, "device") ||
       t(isRedacted(act) ? "security.hidden_name" : "security.unnamed"),
-    person,
+    person: record.requester_id === "0" ? t("security.by_operator") : person,
     channel,
     role: role ? (words(`role.${role}`) ?? role) : "",
     member: member ? t("security.machine", { number: member }) : "",
@@ -53,6 +53,7 @@ export function Deed({ act }: { act: Act }) {
     backup: text(record, "backup") || text(record, "text"),
     file: text(record, "file"),
     scope: words(`security.scope.${text(record, "scope")}`) ?? text(record, "scope"),
+    purpose: words(`security.purpose.${text(record, "subject")}`) ?? text(record, "subject"),
     from: text(record, "from"),
     to: text(record, "to"),
     accounts:

@@ -9,6 +9,7 @@ import { BrowserPolicy } from "./BrowserPolicy";
 import { Certificate } from "./Certificate";
 import { FactorRules } from "./FactorRules";
 import "./security.css";
+import { mayRead } from "../../duties";
 import { SignIn } from "./SignIn";
 import { Trust } from "./Trust";
 
@@ -19,17 +20,18 @@ export default function Security() {
   const access = useAccess();
   // Another certificate may have come since the page was opened.
   const server = useRead(["server"], chat.server).data ?? access.server;
+  const hasSystem = mayRead(access.me, "system");
   return (
     <Page title={t("console.page.security")} intro={t("security.intro")}>
-      <Certificate paired={server.addresses.length > 1} />
+      {hasSystem ? <Certificate paired={server.addresses.length > 1} /> : null}
       <Cards>
         <Trust server={server} />
         <div className="hf-stack">
-          <FactorRules />
-          <SignIn />
+          {mayRead(access.me, "security") ? <FactorRules /> : null}
+          {hasSystem ? <SignIn /> : null}
         </div>
       </Cards>
-      <BrowserPolicy />
+      {hasSystem ? <BrowserPolicy /> : null}
     </Page>
   );
 }

@@ -78,6 +78,6 @@ function numberIn(name: string, value: number, forEver: string): string {
   if (name.endsWith("_ms") && value >= TIMES_FROM) return shortDate(value);
   if (name === "edit_window_seconds" && value === 0) return forEver;
   if (name.endsWith("_seconds")) return span(value * 1_000);
-  if (name.endsWith("_days")) return span(value * DAY_MS);
+  if (name.endsWith("_days") && value > 0) return span(value * DAY_MS);
   return String(value);
 }

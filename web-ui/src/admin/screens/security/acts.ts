@@ -3,7 +3,19 @@
 import type { Act, Fields } from "./calls";
 
 export const ACTS = {
-  user: ["create", "import", "update", "set_password", "change_password", "set_picture", "update_card"],
+  user: [
+    "create",
+    "import",
+    "update",
+    "set_password",
+    "change_password",
+    "set_picture",
+    "update_card",
+    "lock",
+    "unlock",
+    "disable_unused",
+    "erase",
+  ],
   session: ["create", "revoke", "failed", "locked_out"],
   user_group: ["create", "update", "sync", "delete"],
   directory: ["create", "update", "remove", "enter", "sync", "link", "unlink"],
@@ -99,7 +111,12 @@ export const ACTS = {
   restore: ["dismiss_task"],
   history: ["import", "import_finish"],
   export: ["start", "finish", "download"],
-  approval: ["request", "approve", "reject", "withdraw"],
+  approval: ["request", "approve", "approve_alone", "reject", "withdraw", "use", "reopen"],
+  retention: ["update", "resume"],
+  hold: ["place", "extend"],
+  scrub: ["start"],
+  duty: ["assign", "remove", "separation"],
+  sign_in: ["rules"],
   audit: ["export"],
   syslog: ["update"],
   support: ["bundle"],
@@ -129,6 +146,9 @@ export const KINDS = [
   "conflict",
   "export",
   "approval",
+  "retention",
+  "hold",
+  "scrub",
 ] as const;
 
 /** The record that an act left, or the one that it took away. */
@@ -209,6 +229,8 @@ export function variant(act: Act): string {
       return { true: "user.disable", false: "user.enable" }[String(turned("disabled"))] ?? act.action;
     case "channel.update":
       return { true: "channel.archive", false: "channel.unarchive" }[String(turned("archived"))] ?? act.action;
+    case "duty.separation":
+      return record.on === false ? "duty.separation_off" : act.action;
     case "channel.ai":
       return record.allowed === false ? "channel.ai_off" : act.action;
     case "session.revoke":

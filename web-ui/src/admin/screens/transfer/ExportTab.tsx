@@ -8,8 +8,8 @@ import { CopyButton, ErrorNote } from "../../../ui/feedback";
 import { useAccess } from "../../access";
 import { useAct } from "../../reading";
 import { Card, Cards, Facts } from "../../ui/Page";
-import { Approvals, useApprovals } from "./Approvals";
-import * as calls from "./calls";
+import { Approvals, useApprovals } from "../compliance/Approvals";
+import * as calls from "../compliance/calls";
 
 const REASON_CHARS_MAX = 500;
 
@@ -35,7 +35,7 @@ export function ExportTab() {
           {job.result ? <Facts items={[[t("transfer.export.manifest"), job.result.manifest_hash]]} /> : null}
         </Card>
       ) : null}
-      <Approvals />
+      <Approvals subject="export" />
       {key_fingerprint ? (
         <Card
           title={t("transfer.export.key")}
@@ -69,8 +69,10 @@ function Everything({ disabled }: { disabled: boolean }) {
   const { t } = useTranslation();
   const { me } = useAccess();
   const [reason, setReason] = useState("");
-  const request = useAct(calls.requestApproval, [calls.APPROVALS_KEY], () => setReason(""));
-  const own = useApprovals().data?.filter((approval) => approval.requester_id === me.user.id);
+  const request = useAct(calls.requestExport, calls.CHANGES, () => setReason(""));
+  const own = useApprovals().data?.items.filter(
+    ({ subject, requester_id }) => subject === "export" && requester_id === me.user.id,
+  );
   const approved = own?.find(({ state }) => state === "approved");
   if (!own) return null;
   if (approved) return <Start approval={approved} disabled={disabled} />;
@@ -88,7 +90,7 @@ function Everything({ disabled }: { disabled: boolean }) {
   return (
     <form className="hf-stack" onSubmit={submit}>
       <TextInput
-        label={t("transfer.approval.reason")}
+        label={t("compliance.approval.reason")}
         maxLength={REASON_CHARS_MAX}
         value={reason}
         onChange={(event) => setReason(event.currentTarget.value)}

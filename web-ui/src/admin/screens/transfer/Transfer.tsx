@@ -5,8 +5,9 @@ import { useTranslation } from "react-i18next";
 import { offerErrorTexts } from "../../../ui/error-text";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
+import { mayRead } from "../../duties";
 import { Page } from "../../ui/Page";
-import { Approvals } from "./Approvals";
+import { Approvals } from "../compliance/Approvals";
 import { ExportTab } from "./ExportTab";
 import { ImportTab } from "./ImportTab";
 
@@ -14,16 +15,17 @@ offerErrorTexts("transfer.errors");
 
 export default function Transfer() {
   const { t } = useTranslation();
-  const { canChange } = useAccess();
+  const { me, canChange } = useAccess();
   const { params, change } = useAddress();
-  const tab = params.tab === "export" ? "export" : "import";
+  const [imports, exports] = [mayRead(me, "system"), mayRead(me, "compliance")];
+  const tab = exports && (params.tab === "export" || !imports) ? "export" : "import";
   return (
     <Page title={t("console.page.transfer")} intro={t(canChange ? "transfer.intro" : "transfer.intro_auditor")}>
       {canChange ? (
         <Tabs value={tab} keepMounted={false} onChange={(next) => change({ tab: next ?? "" })}>
           <Tabs.List mb="md">
-            <Tabs.Tab value="import">{t("transfer.tab.import")}</Tabs.Tab>
-            <Tabs.Tab value="export">{t("transfer.tab.export")}</Tabs.Tab>
+            {imports ? <Tabs.Tab value="import">{t("transfer.tab.import")}</Tabs.Tab> : null}
+            {exports ? <Tabs.Tab value="export">{t("transfer.tab.export")}</Tabs.Tab> : null}
           </Tabs.List>
           <Tabs.Panel value="import">
             <ImportTab />
@@ -33,7 +35,7 @@ export default function Transfer() {
           </Tabs.Panel>
         </Tabs>
       ) : (
-        <Approvals />
+        <Approvals subject="export" />
       )}
     </Page>
   );

@@ -1,4 +1,4 @@
-// The requests of history imports and approvals.
+// The requests of history imports.
 import { http, unwrap } from "../../../api/client";
 import { networkError } from "../../../api/errors";
 import type { components } from "../../../api/schema";
@@ -14,12 +14,9 @@ export type Findings = Schemas["HistoryLedger"]["losses"];
 export type AccountMatch = Schemas["AccountMatch"];
 export type ChannelMatch = Schemas["ChannelMatch"];
 export type Decision = Schemas["MatchDecision"];
-export type Approval = Schemas["Approval"];
 
 const IMPORT = "/api/v1/admin/import";
-const APPROVALS = "/api/v1/admin/approvals";
 export const IMPORT_KEY = ["history-import"];
-export const APPROVALS_KEY = ["approvals"];
 
 export const importStatus = () => unwrap(http.GET(IMPORT));
 export const startImport = (options: ImportOptions) =>
@@ -43,11 +40,3 @@ export async function appendPart(upload: Upload, body: ArrayBuffer, signal: Abor
 /** A header, then each imported account that has no password. */
 export const accountsCsv = () => fetchBlob(`${IMPORT}/accounts`);
 export const accountLines = async () => (await (await accountsCsv()).text()).trim().split(/\r?\n/);
-
-export const approvals = () => unwrap(http.GET(APPROVALS));
-export const requestApproval = (reason: string) =>
-  unwrap(http.POST(APPROVALS, { body: { subject: "export", reason } }));
-export const decideApproval = (approval_id: string, approve: boolean) =>
-  unwrap(http.POST(`${APPROVALS}/{approval_id}/decision`, { params: { path: { approval_id } }, body: { approve } }));
-export const withdrawApproval = (approval_id: string) =>
-  unwrap(http.DELETE(`${APPROVALS}/{approval_id}`, { params: { path: { approval_id } } }));

@@ -1,0 +1,68 @@
+// Chooses people, channels, apps or help desks by name. Disabled accounts and private or archived channels count too.
+import { MultiSelect } from "@mantine/core";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import { users } from "../../../api/calls";
+import { useSearchText } from "../../../chat/dialogs/search";
+import { ErrorNote } from "../../../ui/feedback";
+import { useRead } from "../../reading";
+import { listDesks } from "../assistants/calls";
+import { listApps } from "../integrations/apps/calls";
+import { adminChannels } from "../people/calls";
+import type * as calls from "./calls";
+
+const matching = (items: calls.Subject[], query: string) =>
+  items.filter(({ name }) => name.toLowerCase().includes(query.toLowerCase()));
+
+const SOURCES = {
+  person: async (query) =>
+    (await users(query)).items.map(({ id, display_name, username }) => ({ id, name: `${display_name} (${username})` })),
+  channel: async (query) => (await adminChannels({ query, show: "all" })).items.map(({ channel }) => channel),
+  app: async (query) => matching((await listApps()).items, query),
+  desk: async (query) => matching((await listDesks()).items, query),
+} satisfies Record<string, (query: string) => Promise<calls.Subject[]>>;
+
+/** The server leaves out a name that the reader may not see. */
+export const nameOf = ({ id, name }: calls.Subject): string => name || `#${id}`;
+
+interface Props {
+  kind: keyof typeof SOURCES;
+  label: string;
+  /** A new choice replaces the previous one. */
+  single?: boolean;
+  value: calls.Subject[];
+  onChange: (value: calls.Subject[]) => void;
+}
+
+export function Picker({ kind, label, single, value, onChange }: Props) {
+  const { t } = useTranslation();
+  const search = useSearchText();
+  const [isOpen, setOpen] = useState(false);
+  const found = useRead<calls.Subject[]>(["subjects", kind, search.query], () => SOURCES[kind](search.query));
+  // Enter must not choose from the results of an earlier text.
+  const offered = search.settled && !found.isPlaceholderData ? found.data : undefined;
+  const known = new Map([...(offered ?? []), ...value].map((subject) => [subject.id, subject]));
+  return (
+    <>
+      <MultiSelect
+        label={label}
+        searchable
+        hidePickedOptions
+        nothingFoundMessage={t(offered || found.error ? "console.nothing" : "common.loading")}
+        data={[...known.values()].map((subject) => ({ value: subject.id, label: nameOf(subject) }))}
+        filter={({ options }) => options}
+        searchValue={search.text}
+        onSearchChange={search.setText}
+        dropdownOpened={isOpen}
+        onDropdownOpen={() => setOpen(true)}
+        onDropdownClose={() => setOpen(false)}
+        value={value.map(({ id }) => id)}
+        onChange={(ids) => {
+          onChange(ids.slice(single ? -1 : 0).flatMap((id) => known.get(id) ?? []));
+          setOpen(false);
+        }}
+      />
+      <ErrorNote error={found.error} />
+    </>
+  );
+}

@@ -1,0 +1,76 @@
+// Changes a retention policy, or adds an override. It can be submitted only with the preview of what is typed.
+import { Checkbox, NativeSelect, NumberInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import * as calls from "./calls";
+import { Form } from "./forms";
+import { Picker } from "./Picker";
+import { Preview, usePreview } from "./policy";
+
+const PREVIEW_PAUSE_MS = 400;
+const KINDS = ["channel", "app", "desk"] as const;
+
+export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isSoleAdmin: boolean }) {
+  const { t } = useTranslation();
+  const [chosen, setChosen] = useState<calls.Subject[]>([]);
+  const [typed, setTyped] = useState(policy?.periods ?? { delete_after_days: 0, preserve_days: 0 });
+  const [inherits, setInherits] = useState(false);
+  const target = policy?.target ?? chosen[0]?.id;
+  const periods = inherits ? null : typed;
+  const [settled] = useDebouncedValue(periods, PREVIEW_PAUSE_MS);
+  const preview = usePreview(settled === periods ? target : undefined, periods);
+  const isShorter = preview.data?.shorter;
+  const daysField = (name: keyof calls.Periods) => (
+    <NumberInput
+      label={t(`compliance.retention.${name}`)}
+      description={t(`compliance.retention.${target === "zones" ? "zones" : name}_hint`)}
+      allowDecimal={false}
+      allowNegative={false}
+      hideControls
+      disabled={inherits}
+      defaultValue={typed[name]}
+      onChange={(days) => Number(days) !== typed[name] && setTyped({ ...typed, [name]: Number(days) })}
+    />
+  );
+  return (
+    <Form
+      submit={t(isShorter ? "compliance.request" : "common.save")}
+      reason={isShorter ? "required" : undefined}
+      invalid={!preview.data}
+      onSubmit={(reason) => calls.setRetention(target ?? "", periods, reason)}
+    >
+      {policy ? null : <TargetFields value={chosen} onChange={setChosen} />}
+      {daysField("delete_after_days")}
+      {target === "zones" ? null : daysField("preserve_days")}
+      {policy && policy.kind !== target ? (
+        <Checkbox
+          label={t("compliance.retention.inherit")}
+          checked={inherits}
+          onChange={(event) => setInherits(event.currentTarget.checked)}
+        />
+      ) : null}
+      {target ? <Preview query={preview} target={target} /> : null}
+      {isShorter ? <span>{t(`compliance.retention.${isSoleAdmin ? "needs_self" : "needs_other"}`)}</span> : null}
+    </Form>
+  );
+}
+
+function TargetFields(props: { value: calls.Subject[]; onChange: (value: calls.Subject[]) => void }) {
+  const { t } = useTranslation();
+  const [kind, setKind] = useState<(typeof KINDS)[number]>("channel");
+  return (
+    <>
+      <NativeSelect
+        label={t("compliance.retention.target")}
+        data={KINDS.map((value) => ({ value, label: t(`compliance.retention.kind.${value}`) }))}
+        value={kind}
+        onChange={(event) => {
+          setKind(event.currentTarget.value as typeof kind);
+          props.onChange([]);
+        }}
+      />
+      <Picker single kind={kind} label={t(`compliance.retention.kind.${kind}`)} {...props} />
+    </>
+  );
+}
