@@ -28,3 +28,7 @@ export const mayOpen = (me: Me, page: PageName): boolean =>
 /** Whether the user may change duties and sign-in rules. */
 export const maySetRules = (me: Me): boolean =>
   me.user.role === "owner" || (me.separation === true && me.duty === "security");
+
+/** Whether an administrator may approve or reject requests with this subject. */
+export const mayDecide = ({ separation, duty }: Me, subject: string): boolean =>
+  !separation || duty === "security" || duty === "compliance" || (duty === "system" && subject === "admin_request");

@@ -23,7 +23,7 @@ export function RetentionRule({ channelId }: { channelId: string }) {
   return (
     <section>
       <h3 className="ch-section">{t("retention.title")}</h3>
-      <small>{rule(data.periods)}</small>
+      {rule(data.periods)}
       {data.next ? (
         <div className="hf-note" data-tone="warn">
           <strong>{t("retention.from", { date: shortDate(data.next.from_ms) })}</strong>

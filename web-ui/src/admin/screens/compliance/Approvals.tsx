@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import { useStartExport } from "../../../exports/queries";
 import { useAccess } from "../../access";
 import { useGoTo } from "../../address";
-import { mayRead } from "../../duties";
+import { mayDecide } from "../../duties";
 import { exactly } from "../../format";
 import { LIVE_MS, useRead } from "../../reading";
 import { Card, Facts } from "../../ui/Page";
@@ -79,8 +79,7 @@ function Actions({ approval }: Props) {
   const { me, canChange } = useAccess();
   const { id, state, subject } = approval;
   const isOwn = approval.requester_id === me.user.id;
-  const isEntitled = subject === "admin_request" ? me.separation : canChange && mayRead(me, "compliance");
-  const decides = state === "pending" && isEntitled;
+  const decides = state === "pending" && canChange && mayDecide(me, subject);
   const ending = (action: "reject" | "withdraw", end: () => Promise<unknown>) => (
     <DialogButton {...IN_ROW} label={t(`compliance.approval.${action}`)}>
       <Form danger submit={t(`compliance.approval.${action}`)} onSubmit={end}>

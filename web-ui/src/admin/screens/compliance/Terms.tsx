@@ -25,7 +25,7 @@ export function Terms({ approval, isDeciding }: { approval: calls.Approval; isDe
   const hold = holds.data?.items.find(({ id }) => id === hold_release?.id);
   return (
     <>
-      {retention ? <Facts items={[[t("compliance.retention.rule"), periodsText(t, retention.periods)]]} /> : null}
+      {retention ? <Facts items={[[t("compliance.retention.new_rule"), periodsText(t, retention.periods)]]} /> : null}
       {retention && isDeciding ? <Preview query={preview} target={retention.target} /> : null}
       {hold && isDeciding ? <ScopeFacts {...hold} people={hold.users} /> : null}
       {discovery ? (

@@ -29,6 +29,7 @@ export const decideApproval = (approval_id: string, approve: boolean) =>
 export const withdrawApproval = (approval_id: string) => unwrap(http.DELETE(APPROVAL, at({ approval_id })));
 
 export const getRetention = () => unwrap(http.GET(`${ADMIN}/retention`));
+export const getPolicy = (target: string) => unwrap(http.GET(POLICY, at({ target })));
 export const previewRetention = (target: string, periods: Periods | null) =>
   unwrap(http.POST(`${POLICY}/preview`, { ...at({ target }), body: { periods } }));
 export const setRetention = (target: string, periods: Periods | null, reason = "") =>

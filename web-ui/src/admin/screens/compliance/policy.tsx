@@ -26,7 +26,13 @@ export function periodsText(t: TFunction, periods: calls.Periods | null | undefi
 export const usePreview = (target: string | undefined, periods: calls.Periods | null) =>
   useQuery({
     queryKey: ["retention-preview", target, periods],
-    queryFn: () => calls.previewRetention(target ?? "", periods),
+    queryFn: async () => {
+      const [preview, policy] = await Promise.all([
+        calls.previewRetention(target ?? "", periods),
+        calls.getPolicy(target ?? ""),
+      ]);
+      return { ...preview, current: policy.periods };
+    },
     enabled: target !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
@@ -35,7 +41,7 @@ export const usePreview = (target: string | undefined, periods: calls.Periods | 
 export function Preview({ query, target }: { query: ReturnType<typeof usePreview>; target: string }) {
   const { t } = useTranslation();
   if (!query.data) return <Unloaded query={query} />;
-  const { shorter, from_ms, messages, files, conversations } = query.data;
+  const { shorter, from_ms, messages, files, conversations, current } = query.data;
   const figures = {
     date: day(from_ms),
     messages: number(messages),
@@ -46,6 +52,7 @@ export function Preview({ query, target }: { query: ReturnType<typeof usePreview
   const outcome = !shorter ? "immediate" : target === "zones" ? "preview_zones" : "preview";
   return (
     <div className="hf-note" data-tone={shorter ? "warn" : undefined} role="status">
+      <div>{t("compliance.retention.current", { rule: periodsText(t, current) })}</div>
       {t(`compliance.retention.${outcome}`, figures)}
     </div>
   );

@@ -170,7 +170,7 @@ export const UNDER_WAY = new Set([
 export const LISTED = new Set(["policy_differs", "policy_left_behind"]);
 
 /** The names of these findings are English text or codes, so they are left to the page that the finding leads to. */
-const UNNAMED = new Set(["files_missing", "expiry_paused", "duty_vacant"]);
+const UNNAMED = new Set(["files_missing", "expiry_paused", "outside_zone_late", "duty_vacant"]);
 
 /** A title has room for so many names. */
 const NAMES_MAX = 3;

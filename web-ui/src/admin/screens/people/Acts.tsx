@@ -2,7 +2,9 @@
 import { Loader } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { ErrorNote } from "../../../ui/feedback";
+import { useAccess } from "../../access";
 import { PageLink } from "../../address";
+import { mayRead } from "../../duties";
 import { useRead } from "../../reading";
 import { Card } from "../../ui/Page";
 import { useActWords } from "./act-words";
@@ -13,7 +15,8 @@ const ACTS_SHOWN = 8;
 
 export function Acts({ title, filter }: { title: string; filter: { actor: string } | { target: string } }) {
   const { t } = useTranslation();
-  const found = useRead(["acts", filter], () => calls.acts(filter, ACTS_SHOWN));
+  const enabled = mayRead(useAccess().me, "audit");
+  const found = useRead(["acts", filter], () => calls.acts(filter, ACTS_SHOWN), { enabled });
   const words = useActWords();
   const acts = found.data?.items ?? [];
   const byOthers = "target" in filter;
@@ -24,6 +27,7 @@ export function Acts({ title, filter }: { title: string; filter: { actor: string
     const person = people.get(id);
     return person ? nameOf(person) : t("console.unknown");
   };
+  if (!enabled) return null;
   return (
     <Card
       title={title}
