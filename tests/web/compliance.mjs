@@ -150,7 +150,7 @@ for (const [officer, other] of PAIRS) {
     await tab(officer, "holds");
     await openDialog(officer, holds.place);
     await dialog.getByLabel(name).fill(`Inquiry ${officer.locale}`);
-    await pick(dialog, scope.channels, officer.channelName);
+    await pick(dialog, scope.channels, officer === zhou ? id : officer.channelName);
     await look(officer, "hold");
     await submit(dialog, holds.place);
     await sees(officer.page.getByRole("region", { name: `Inquiry ${officer.locale}` }), officer.channelName);

@@ -1,8 +1,8 @@
-// Chooses people, channels, apps or help desks by name. Disabled accounts and private or archived channels count too.
+// Chooses people, channels, apps or help desks by name, or by ID if the user may not list them.
 import { MultiSelect } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { users } from "../../../api/calls";
+import { channels, users } from "../../../api/calls";
 import { useSearchText } from "../../../chat/dialogs/search";
 import { ErrorNote } from "../../../ui/feedback";
 import { useRead } from "../../reading";
@@ -14,10 +14,19 @@ import type * as calls from "./calls";
 const matching = (items: calls.Subject[], query: string) =>
   items.filter(({ name }) => name.toLowerCase().includes(query.toLowerCase()));
 
+/** An ID, alone or in the address of a conversation. */
+const TYPED_ID = /(?:^#?|\/c\/)(\d{12,})(?:$|[/?])/;
+
+async function findChannels(query: string): Promise<calls.Subject[]> {
+  const [listed, own] = await Promise.all([adminChannels({ query, show: "all" }), channels()]);
+  const joined = own.items.map(({ channel }) => channel).filter(({ kind }) => kind === "private");
+  return [...listed.items.map(({ channel }) => channel), ...matching(joined, query)];
+}
+
 const SOURCES = {
   person: async (query) =>
     (await users(query)).items.map(({ id, display_name, username }) => ({ id, name: `${display_name} (${username})` })),
-  channel: async (query) => (await adminChannels({ query, show: "all" })).items.map(({ channel }) => channel),
+  channel: findChannels,
   app: async (query) => matching((await listApps()).items, query),
   desk: async (query) => matching((await listDesks()).items, query),
 } satisfies Record<string, (query: string) => Promise<calls.Subject[]>>;
@@ -41,11 +50,18 @@ export function Picker({ kind, label, single, value, onChange }: Props) {
   const found = useRead<calls.Subject[]>(["subjects", kind, search.query], () => SOURCES[kind](search.query));
   // Enter must not choose from the results of an earlier text.
   const offered = search.settled && !found.isPlaceholderData ? found.data : undefined;
-  const known = new Map([...(offered ?? []), ...value].map((subject) => [subject.id, subject]));
+  const typedId = TYPED_ID.exec(search.text.trim())?.[1];
+  const known = new Map(
+    [...(offered ?? []), ...(typedId ? [{ id: typedId, name: "" }] : []), ...value].map((subject) => [
+      subject.id,
+      subject,
+    ]),
+  );
   return (
     <>
       <MultiSelect
         label={label}
+        description={kind === "person" ? undefined : t(`compliance.by_id.${kind === "channel" ? kind : "other"}`)}
         searchable
         hidePickedOptions
         nothingFoundMessage={t(offered || found.error ? "console.nothing" : "common.loading")}
