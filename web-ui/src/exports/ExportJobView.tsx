@@ -55,13 +55,14 @@ export function ExportJobView({ job }: { job: ExportJob }) {
 function Result({ job: { result, expires_ms } }: { job: ExportJob }) {
   const { t } = useTranslation();
   if (!result) return null;
-  const { channels, messages, files } = result.counts;
+  const { channels, messages, files, preserved } = result.counts;
   const gaps = (["missing_files", "missing_channels"] as const).filter((name) => result[name] > 0);
   return (
     <>
       <span>
         {t("exports.counts", { channels: number(channels), messages: number(messages), files: number(files) })}
       </span>
+      {preserved ? <span>{t("exports.preserved", { number: number(preserved) })}</span> : null}
       {gaps.map((name) => (
         <div key={name} className="hf-note" data-tone="warn">
           {t(`exports.${name}`, { number: number(result[name]) })}

@@ -70,11 +70,12 @@ function Remains({ erased }: { erased: Erased }) {
     { name: label, cell: ({ kind }) => words(`compliance.erasure.kind.${kind}`) ?? kind },
     {
       name: t("compliance.until"),
+      end: true,
       cell: ({ kind, until_ms }) =>
         until_ms ? (
           day(until_ms)
         ) : kind === "disks_and_backups" ? (
-          <PageLink to="compliance" params={{ tab: "scrub" }}>
+          <PageLink className="ad-open" to="compliance" params={{ tab: "scrub" }}>
             {t("compliance.tab.scrub")}
           </PageLink>
         ) : (

@@ -56,14 +56,14 @@ export function Terms({ approval, isDeciding }: { approval: calls.Approval; isDe
   );
 }
 
-/** The body is shown as the server stores it: parsing it would round large numbers. */
+/** The body only gets line breaks: parsing it would round large numbers. */
 function AdminRequest({ method, path, body }: calls.Schemas["AdminRequest"]) {
   const { t } = useTranslation();
   const person = usePerson(/\/(?:users|holders|locks)\/(\d+)/.exec(path)?.[1] ?? null);
   return (
     <>
       {person ? <Facts items={[[t("compliance.account"), person]]} /> : null}
-      <code className="hf-code co-request">{`${method} ${path}\n${body}`}</code>
+      <code className="hf-code co-request">{`${method} ${path}\n${body.replaceAll(',"', ',\n"')}`}</code>
     </>
   );
 }

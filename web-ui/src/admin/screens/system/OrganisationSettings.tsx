@@ -4,6 +4,7 @@ import { useTranslation } from "react-i18next";
 import { ErrorNote, Loading } from "../../../ui/feedback";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
+import { mayRead } from "../../duties";
 import { useRead } from "../../reading";
 import { Card } from "../../ui/Page";
 import { When } from "../../ui/When";
@@ -36,7 +37,8 @@ export function OrganisationSettings({ fields, title }: { fields: readonly Field
       {failed ? <ErrorNote error={failed.error} onRetry={failed.refetch} /> : null}
       <ul className="sy-settings">
         {fields.map((field) => {
-          const { values, changes } = records[field.record];
+          const { values, changes, enabled } = records[field.record];
+          if (!enabled) return null;
           return (
             <li key={field.name} className="sy-setting">
               <div className="sy-setting-name">
@@ -77,9 +79,12 @@ export function OrganisationSettings({ fields, title }: { fields: readonly Field
 }
 
 function useRecord(name: RecordName) {
+  const { me } = useAccess();
+  const enabled = mayRead(me, name === "welcome" ? "security" : "system");
   return {
-    values: useRead<Values>(["system", name, "now"], RECORDS[name].read),
-    changes: useRead(["system", name, "history"], () => history(name)),
+    values: useRead<Values>(["system", name, "now"], RECORDS[name].read, { enabled }),
+    changes: useRead(["system", name, "history"], () => history(name), { enabled: mayRead(me, "audit") }),
+    enabled,
   };
 }
 
