@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import { accountProblems, NO_ACCOUNT } from "./account";
 import { webAddress } from "./address";

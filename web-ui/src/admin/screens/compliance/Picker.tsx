@@ -28,7 +28,11 @@ const SOURCES = {
     (await users(query)).items.map(({ id, display_name, username }) => ({ id, name: `${display_name} (${username})` })),
   channel: findChannels,
   app: async (query) => matching((await listApps()).items, query),
-  desk: async (query) => matching((await listDesks()).items, query),
+  desk: async (query) =>
+    matching(
+      (await listDesks()).items.map(({ id, display_name }) => ({ id, name: display_name })),
+      query,
+    ),
 } satisfies Record<string, (query: string) => Promise<calls.Subject[]>>;
 
 /** The server leaves out a name that the reader may not see. */
