@@ -15,7 +15,7 @@ use super::output::{Progress, counted, table};
 use super::{CliError, Global, Output};
 
 const STATUS: &str = "/api/v1/admin/retention";
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// A preview reads all messages.
 const PREVIEW_TIMEOUT: Duration = Duration::from_secs(600);
 

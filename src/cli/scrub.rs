@@ -5,8 +5,10 @@ use hyper::Method;
 use serde_json::Value;
 
 use super::admin_client::AdminClient;
-use super::retention::{date, items};
+use super::retention::{POLL_INTERVAL, date, items};
 use super::{CliError, Global, Output, output};
+
+const PATH: &str = "/api/v1/admin/scrub";
 
 /// `holdfast retention scrub`
 #[derive(Clone, Debug, Args)]
@@ -20,11 +22,22 @@ pub(super) struct ScrubArgs {
     /// Start nothing; show the date for each node, site and backup target
     #[arg(long)]
     status: bool,
+    /// Wait until every node of this site is clean or late
+    #[arg(long)]
+    wait: bool,
 }
 
 pub(super) fn run(global: &Global, args: &ScrubArgs, output: &Output) -> Result<(), CliError> {
     let method = if args.status { Method::GET } else { Method::POST };
-    let status = AdminClient::new(&global.data).request_blocking(method, "/api/v1/admin/scrub", None)?;
+    let (client, mut progress) = (AdminClient::new(&global.data), output::Progress::new());
+    let mut status = client.request_blocking(method, PATH, None)?;
+    while args.wait
+        && let Some(node) = items(&status["nodes"]).iter().find(|node| node["state"] == "pending")
+    {
+        progress.say(&format!("Waiting for {}", row("node", node).join("  ")));
+        std::thread::park_timeout(POLL_INTERVAL);
+        status = client.request_blocking(Method::GET, PATH, None)?;
+    }
     output.show(&status, &text(&status))
 }
 

@@ -119,7 +119,7 @@ async fn expired_text_leaves_every_response_and_every_file() {
     assert_eq!((&root["expired"], &root["thread"]["first_seq"]), (&json!(true), &json!(3)));
     member.until_texts(&thread, &["live reply"]).await;
 
-    server.command(&["retention", "scrub"]).run().await.expect(0);
+    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
     server.stop().await;
     residue::assert_erased(server.data(), &word);
 }
@@ -158,7 +158,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     clock.set(8);
     expire(&server).await;
     assert_eq!(owner.history(&channel).await, [Value::Null; 0]);
-    server.command(&["retention", "scrub"]).run().await.expect(0);
+    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
 
     let export = super::discovery::Counsel::new().await.obtain(&server, &second, &[]).await;
     labels.retain(|label| !export.contains(&format!("{word} {label}")));
@@ -173,7 +173,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
         expire(&server).await;
         assert_eq!(owner.api.get("/admin/holds").await.expect(200)["preserved"] != 0, is_kept);
     }
-    server.command(&["retention", "scrub"]).run().await.expect(0);
+    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
     server.stop().await;
     residue::assert_erased(server.data(), &word);
 }
@@ -191,7 +191,7 @@ async fn with_steady_traffic_the_data_directory_stops_growing() {
         let file = crate::support::files::send_file(&owner, &channel, "a.bin", &vec![round as u8; FILE_BYTES]).await;
         owner.say(&owner.thread(&channel, file["seq"].as_u64().unwrap()).await, "reply").await;
         expire(&server).await;
-        server.command(&["retention", "scrub"]).run().await.expect(0);
+        server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
         sizes.push(holdfast::bench::machine::allocated_bytes(server.data()));
     }
     assert_eq!(owner.history(&channel).await.len(), 2 * 301);

@@ -87,6 +87,19 @@ fn sixteen(number: u64) -> Bytes {
     Bytes::copy_from_slice(&bytes)
 }
 
+/// One of the commands that have models of their own.
+fn compliance_sample(step: Step, actor: Actor) -> Envelope {
+    let (actor, command) = match step.c % 6 {
+        0 => (actor, super::compliance::sample()),
+        1 => (actor, super::history::begin()),
+        2 => (actor, super::retention::sample()),
+        3 => (actor, super::payloads::security::sample()),
+        4 => (actor, core::scrub::Action::Start(u64::MAX).into()),
+        _ => (Actor::system(), super::erasure::sample()),
+    };
+    Envelope { actor: Some(actor), command: Some(command) }
+}
+
 pub(crate) fn new_user(name: String, role: i32) -> NewUser {
     let display_name = name.to_uppercase();
     NewUser { username: name, display_name, role, password_hash: "hash".to_owned(), ..NewUser::default() }
@@ -186,17 +199,9 @@ impl Crowd {
                 return super::assistants::commands(step, actor, about, sixteen(self.fresh()), view);
             }
             1..=14 => vec![self.message(step, view)],
-            20 if step.gap % 8 == 5 && step.c & 1 == 0 => {
-                return vec![Envelope { actor: Some(Actor::system()), command: Some(super::erasure::sample()) }];
-            }
             16 | 17 if step.c & 7 >= 6 => super::apps::commands(step, (self.bob(), sixteen(self.fresh())), view),
-            18 | 19 if step.gap % 8 == 6 && step.c & 3 == 0 => vec![super::payloads::security::sample()],
             18 | 19 if step.gap % 8 == 3 => vec![super::user_groups::random(step, pick(&self.users, step.a), view)],
-            18 | 19 if step.gap % 8 == 5 && step.c & 3 == 0 => {
-                vec![[super::compliance::sample(), super::history::begin()][usize::from(step.c & 4 == 0)].clone()]
-            }
-            18 | 19 if step.gap % 8 == 5 && step.c & 7 == 1 => vec![super::retention::sample()],
-            20 if step.gap % 8 == 5 && step.c & 3 == 0 => vec![holdfast::core::scrub::Action::Start(u64::MAX).into()],
+            18..=20 if step.gap % 8 == 5 => return vec![compliance_sample(step, actor)],
             15..=24 => vec![self.people(step, view)],
             25..=29 => vec![self.invitation(step)],
             30..=42 => vec![self.channel(step, view)],

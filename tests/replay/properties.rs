@@ -663,10 +663,8 @@ fn indexes_agree(node: &Node, state: &State) {
         // `buttons::check` has these.
         _ if matches!(key, Key::PendingPress(..) | Key::LastPress(..)) => None,
         // `polls::check` has the first, and the second is a number of messages.
-        _ if matches!(key, Key::LastUse(_)) => None,
         _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
-        _ if matches!(key, Key::ErasureTask(..)) => None,
-        _ if *key == Key::ImportSite => None,
+        _ if matches!(key, Key::ImportSite | Key::LastUse(_) | Key::ErasureTask(..) | Key::LastRemoval) => None,
         // These two are log positions, not entries of an index.
         Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),
         _ => None,

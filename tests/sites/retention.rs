@@ -57,7 +57,7 @@ async fn expired_text_and_a_lost_zone_leave_the_disks_of_another_site() {
     assert_eq!(file(&owner, &board, &plan).await, moved.as_bytes());
     for site in [&first, &second] {
         site.ok(&["verify"]).await;
-        site.server.command(&["retention", "scrub"]).run().await.expect(0);
+        site.server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
     }
     for site in [&mut first, &mut second] {
         site.server.stop().await;

@@ -73,6 +73,8 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/restore/server", Sensitive(System)),
     ("/admin/restore/server/look", Routine),
     ("/admin/retention", Normal(Compliance)),
+    // The approver of a shorter period may hold another duty.
+    ("/admin/retention/policies/{target}/preview", Common),
     ("/admin/scrub", Normal(Compliance)),
     ("/admin/second-factor", Sensitive(Security)),
     ("/admin/sign-in", Sensitive(Security)),

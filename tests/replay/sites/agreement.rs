@@ -18,23 +18,26 @@ fn scopes(site: &Site) -> impl Iterator<Item = u64> {
     std::iter::successors(next(0), move |scope| next(scope + 1))
 }
 
+fn message_id(site: &Site, stream: ChannelId, seq: u64) -> Option<u64> {
+    let row = site.node.view.row::<rows::Message>(Key::Message(stream, seq)).unwrap();
+    row.map(|row| row.id).or(floor::is_expired_reference(seq).then_some(seq))
+}
+
+fn has_expired_root(site: &Site, thread: ChannelId) -> bool {
+    let row = site.node.view.row::<rows::Thread>(Key::Thread(thread)).unwrap().unwrap();
+    floor::is_purged(&site.node.view, (ChannelId(row.channel), row.seq)).unwrap()
+}
+
 /// A row as users see it, without what is local to a site, and its scope.
 fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
     let view = &site.node.view;
     let scope = |stream: &ChannelId| {
         view.row::<rows::Thread>(Key::Thread(*stream)).unwrap().map_or(stream.0, |row| row.channel)
     };
-    let id = |stream: &ChannelId, seq: u64| {
-        let row = view.row::<rows::Message>(Key::Message(*stream, seq)).unwrap();
-        row.map(|row| row.id).or(floor::is_expired_reference(seq).then_some(seq))
-    };
-    let has_expired_root = |thread: &ChannelId| {
-        let row = view.row::<rows::Thread>(Key::Thread(*thread)).unwrap().unwrap();
-        floor::is_purged(view, (ChannelId(row.channel), row.seq)).unwrap()
-    };
+    let id = |stream: &ChannelId, seq| message_id(site, *stream, seq);
     Some(match (key, value) {
         (_, Value::Message(row)) if row.is_stub() => return None,
-        (Key::Following(_, thread), _) if has_expired_root(thread) => return None,
+        (Key::Following(_, thread), _) if has_expired_root(site, *thread) => return None,
         (Key::Policy(_) | Key::Hold(_) | Key::Erased(_), _) => (0, format!("{key:?} {value:?}")),
         (_, Value::User(row)) => {
             let role = if site.own().branches == 0 { row.role } else { row.role.min(2) };

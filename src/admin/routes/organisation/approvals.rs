@@ -12,11 +12,13 @@ use holdfast_core::compliance::row::{self, ApprovalState, ApprovalSubject};
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::compliance::{approvals, independence};
 use holdfast_core::ids::UserId;
+use holdfast_core::keys::Key;
 use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
 use holdfast_core::refusal::RefusalCode;
+use holdfast_core::rows::{Role, User};
 use holdfast_core::security::admin_requests::{self, Part};
 use holdfast_core::security::row::AdminRequest;
-use holdfast_core::view::View;
+use holdfast_core::view::{View, ViewExt as _};
 use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -139,9 +141,15 @@ pub(crate) async fn list(
 ) -> Result<axum::Json<ApprovalList>, ApiError> {
     let items = app.look(move |app| {
         let (view, mut items) = (app.node.projection(), Vec::new());
+        let is_auditor = view.row::<User>(Key::User(caller.user()))?.is_some_and(|user| user.role() == Role::Auditor);
         for row in approvals::latest(view)? {
             if admin_requests::allows(view, caller.user().0, Part::See, row.subject())? {
-                items.push(Approval::of(view, &row)?);
+                let mut item = Approval::of(view, &row)?;
+                // As in the audit log, an auditor does not see who is investigated.
+                if is_auditor && matches!(row.subject(), ApprovalSubject::Discovery | ApprovalSubject::HoldRelease) {
+                    item.terms = None;
+                }
+                items.push(item);
             }
         }
         Ok(items)
