@@ -68,7 +68,10 @@ async fn observed(app: &App, rules: RouteRules, id: String, request: Request, ne
     };
     let seconds = started.elapsed().as_secs_f64();
     let status = response.status().as_u16();
-    metrics::http_request(&route, method.as_str(), status, seconds);
+    // Metrics need no sign-in, and must not reveal an investigation.
+    if !["/api/v1/admin/holds", "/api/v1/admin/discovery"].iter().any(|secret| route.starts_with(secret)) {
+        metrics::http_request(&route, method.as_str(), status, seconds);
+    }
     let code = response.extensions().get::<ApiError>().map(ApiError::code);
     if code == Some("not_active") {
         metrics::not_active();

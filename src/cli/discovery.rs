@@ -81,7 +81,7 @@ pub(super) fn run(client: &AdminClient, command: &DiscoveryCommand, output: &Out
 }
 
 fn request(client: &AdminClient, args: &RequestArgs, output: &Output) -> Result<(), CliError> {
-    let mut body = args.scope.body();
+    let mut body = args.scope.body(client)?;
     (body["words"], body["recipient"], body["reason"]) = (json!(args.word), json!(args.recipient), json!(args.reason));
     let approval = client.request_blocking(Method::POST, "/api/v1/admin/discovery", Some(&body))?;
     let id = approval["id"].as_str().unwrap_or_default();

@@ -3,6 +3,7 @@
 use clap::{Args, Subcommand};
 use holdfast_base::input::{day, time};
 use hyper::Method;
+use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
@@ -64,27 +65,30 @@ pub(super) struct Scope {
     /// A public channel's name or a conversation's ID; can be repeated
     #[arg(long, value_name = "NAME")]
     channel: Vec<String>,
-    /// Only messages from this day, month or year on
-    #[arg(long, value_name = "DAY", value_parser = span)]
-    from: Option<(i64, i64)>,
+    /// Only messages from this day, month or year on, in the organisation's time zone
+    #[arg(long, value_name = "DAY")]
+    from: Option<String>,
     /// Only messages up to and including this day, month or year
-    #[arg(long, value_name = "DAY", value_parser = span)]
-    until: Option<(i64, i64)>,
+    #[arg(long, value_name = "DAY")]
+    until: Option<String>,
 }
 
-/// The start and end of a day, month or year in the machine's zone, in Unix milliseconds.
-fn span(text: &str) -> Result<(i64, i64), String> {
-    let zone = time::machine_zone();
-    let days = day::days(text, jiff::Timestamp::now().to_zoned(zone.clone()).date())?;
+/// The start and end of a day, month or year, in Unix milliseconds.
+fn span(text: &str, zone: &TimeZone) -> Result<(i64, i64), CliError> {
+    let days = day::days(text, jiff::Timestamp::now().to_zoned(zone.clone()).date()).map_err(CliError::usage)?;
     let ms = |day: jiff::civil::Date| day.to_zoned(zone.clone()).map(|at| at.timestamp().as_millisecond().max(0));
-    ms(days.start).and_then(|start| Ok((start, ms(days.end)?))).map_err(|error| error.to_string())
+    ms(days.start).and_then(|start| Ok((start, ms(days.end)?))).map_err(CliError::usage)
 }
 
 impl Scope {
-    pub(super) fn body(&self) -> Value {
+    pub(super) fn body(&self, client: &AdminClient) -> Result<Value, CliError> {
+        let list = client.request_blocking(Method::GET, HOLDS, None)?;
+        let zone = TimeZone::get(text(&list["time_zone"])).unwrap_or_else(|_| time::machine_zone());
+        let [from, until] =
+            [&self.from, &self.until].map(|text| text.as_deref().map(|text| span(text, &zone)).transpose());
+        let (from_ms, until_ms) = (from?.map(|(start, _)| start), until?.map(|(_, end)| end));
         let users: Vec<&str> = self.user.iter().flat_map(|names| names.split([',', '，', '、'])).collect();
-        let (from_ms, until_ms) = (self.from.map(|(start, _)| start), self.until.map(|(_, end)| end));
-        json!({ "user_ids": users, "channel_ids": self.channel, "from_ms": from_ms, "until_ms": until_ms })
+        Ok(json!({ "user_ids": users, "channel_ids": self.channel, "from_ms": from_ms, "until_ms": until_ms }))
     }
 }
 
@@ -101,13 +105,13 @@ pub(crate) fn run(global: &Global, args: &HoldArgs, output: &Output) -> Result<(
             output.show(&list, &parts.join("\n\n"))
         }
         HoldCommand::Place { name, reason, scope } => {
-            let mut body = scope.body();
+            let mut body = scope.body(&client)?;
             (body["name"], body["reason"]) = (json!(name), json!(reason.as_deref().unwrap_or_default()));
             let hold = post("", &body)?;
             output.show(&hold, &describe(&hold))
         }
         HoldCommand::Extend { id, scope } => {
-            let hold = post(&format!("/{id}/extension"), &scope.body())?;
+            let hold = post(&format!("/{id}/extension"), &scope.body(&client)?)?;
             output.show(&hold, &describe(&hold))
         }
         HoldCommand::Release { id, reason } => {

@@ -201,7 +201,7 @@ fn set(client: &AdminClient, args: &SetArgs, output: &Output) -> Result<(), CliE
     }
     let approval = client.request_blocking(Method::PUT, &path, Some(&body))?["approval"].take();
     let done = if approval.is_null() {
-        "The policy is in effect.".to_owned()
+        "The policy is in effect. Any pending change of it is cancelled.".to_owned()
     } else {
         format!("{effect}\n{}", approval_hint(&approval))
     };

@@ -657,7 +657,7 @@ records! {
     224 HoldNote(id: u64) => HoldNote = 1, Long, "hold_notes", since 5;
     /// When it last changed at this site, in Unix milliseconds.
     225 HoldSeen(id: u64) => Reference, Small, "holds_seen", since 5;
-    /// When a held person left a conversation, in Unix milliseconds.
+    /// When a held person left a conversation, in Unix milliseconds; 0 for a membership from before a restore.
     226 HeldMember(channel: ChannelId, user: UserId) => Reference, Small, "held_members", since 5;
     /// Evidence that has left the chat.
     227 Preserved(channel: ChannelId, slot: u64) => Preserved = 1, Long, "preserved", since 5;

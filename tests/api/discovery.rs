@@ -149,6 +149,7 @@ async fn two_people_get_removed_evidence_in_a_file_that_only_the_recipient_reads
     counsel.decrypt(&encrypted).await.expect(1);
     assert!(!counsel.path("case.zip").exists());
 
+    assert!(counsel.obtain(&server, &owner, &["--word", "機密"]).await.contains("机密"));
     let narrow = counsel.obtain(&server, &owner, &["--word", "ZQFIRST", "--word", "zqform"]).await;
     assert_eq!(
         ["zqsecond", "zqbutton", "机密", "zqfile"].map(|word| narrow.contains(word)),

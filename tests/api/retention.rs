@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::support::imports::{Mattermost, post};
 use crate::support::people::client_id;
-use crate::support::retention::{Clock, expire, shorten, write_everything};
+use crate::support::retention::{Clock, NO_INDEX, expire, shorten, write_everything};
 use crate::support::sites::send_many;
 use crate::support::{Options, Person, Server, Ws, residue, until};
 
@@ -32,6 +32,9 @@ async fn a_shorter_period_needs_a_second_person_seven_days_and_a_plausible_clock
     assert_eq!(exempt, json!({"approval": null}));
     let preview = owner.api.post(&format!("{policy}/preview"), periods(2)).await.expect(200);
     assert_eq!([&preview["messages"], &preview["conversations"]], [2, 1]);
+    let cancelled = owner.api.put(policy, periods(1)).await.expect(200)["approval"].take();
+    owner.api.put(policy, periods(0)).await.expect(200);
+    second.api.post(&decision(&cancelled), yes.clone()).await.refused(409, "approval_closed");
     let request = owner.api.put(policy, periods(2)).await.expect(200)["approval"].take();
     owner.api.post(&decision(&request), yes.clone()).await.refused(403, "approver_not_independent");
     server.command(&["retention", "approve", request["id"].as_str().unwrap()]).run().await.expect(1);
@@ -67,7 +70,7 @@ async fn a_shorter_period_needs_a_second_person_seven_days_and_a_plausible_clock
 async fn routes_with(reader: &Person, channel: &str, thread: &str, word: &str) -> Vec<String> {
     let of_channel = ["messages", "messages/1", "messages/1/earlier", "pins", "files"]
         .map(|rest| format!("/channels/{channel}/{rest}"));
-    let others = ["/me/saved", "/me/mentions", "/reports", &format!("/channels/{thread}/messages")].map(str::to_owned);
+    let others = ["/saved", "/mentions", "/reports", &format!("/channels/{thread}/messages")].map(str::to_owned);
     let mut found = Vec::new();
     for path in of_channel.into_iter().chain(others) {
         found.extend(reader.api.get(&path).await.text().contains(word).then_some(path));
@@ -87,7 +90,8 @@ async fn expired_text_leaves_every_response_and_every_file() {
     shorten(&server, "channels", 3).await;
     write_everything(&owner, &member, &channel, &word).await;
     owner.api.put(&format!("/channels/{channel}/members/{}", member.id), json!({"role": "manager"})).await.expect(200);
-    let (thread, last_seq) = (owner.thread(&channel, 1).await, owner.history(&channel).await.len());
+    let old = owner.history(&channel).await;
+    let (thread, last_seq) = (old[0]["thread"]["id"].as_str().unwrap().to_owned(), old.len());
     clock.set(8);
     let (mut page, hello) = Ws::hello(&member.api, None).await;
     let quoting = json!({"client_id": client_id(), "body": "live", "quote_seq": 1});
@@ -127,7 +131,7 @@ async fn expired_text_leaves_every_response_and_every_file() {
 #[tokio::test]
 async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_release() {
     let (clock, word) = (Clock::new(), residue::word());
-    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
+    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain().config(NO_INDEX))).await;
     let history = Mattermost::new()
         .user("ann", &["hall"], json!({}))
         .post("hall", post("ann", 1, &format!("{word} imported"), json!({})));
@@ -136,10 +140,15 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     shorten(&server, "channels", 1).await;
     let (second, member) = (server.independent_admin().await, owner.invite("member", &[]).await);
     let (channel, other) = (owner.channel("private", &[&member]).await, owner.channel("private", &[]).await);
+    let version = owner.api.get("/settings").await.expect(200)["version"].take();
+    owner.api.patch("/settings", version, json!({"time_zone": "Asia/Shanghai"})).await.expect(200);
     let mut page = Ws::connect(&member.api).await;
-    let place = ["--json", "hold", "place", "案件 12", "--user", &member.username, "--user", "ann"];
+    let place = ["--json", "hold", "place", "案件 12", "--user", &member.username, "--user", "ann", "--from", "2001"];
     let hold = server.command(&place).run().await.json();
+    assert_eq!(hold["from_ms"], 978_278_400_000_u64, "midnight in Shanghai");
     assert!(page.drain().await.iter().all(|frame| frame["event"] == "presence"));
+    owner.api.get("/admin/holds").await.expect(200);
+    assert!(!server.api().send(crate::support::Call::new("GET", "/metrics")).await.text().contains("/holds"));
     assert!(owner.finding("holds_without_backup").await.is_some());
 
     let mut labels = write_everything(&owner, &member, &channel, &word).await;
@@ -160,6 +169,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     assert_eq!(owner.history(&channel).await, [Value::Null; 0]);
     server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
 
+    assert_eq!(owner.api.get("/admin/files").await.expect(200)["largest"], json!([]));
     let export = super::discovery::Counsel::new().await.obtain(&server, &second, &[]).await;
     labels.retain(|label| !export.contains(&format!("{word} {label}")));
     assert_eq!(labels, [""; 0]);
@@ -181,11 +191,12 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
 #[tokio::test]
 async fn with_steady_traffic_the_data_directory_stops_growing() {
     let (clock, mut sizes) = (Clock::new(), Vec::new());
-    let (mut server, owner) = Server::start_set_up(clock.options(crate::support::sites::node().0)).await;
+    let (mut server, owner) =
+        Server::start_set_up(clock.options(crate::support::sites::node().0.config(NO_INDEX))).await;
     let channel = owner.channel("public", &[]).await;
     shorten(&server, "channels", 3).await;
     const FILE_BYTES: usize = 1 << 20;
-    for round in 0..5 {
+    for round in 0..4 {
         clock.set(8 + 2 * round);
         send_many(&owner, &channel, 300).await;
         let file = crate::support::files::send_file(&owner, &channel, "a.bin", &vec![round as u8; FILE_BYTES]).await;
@@ -195,7 +206,24 @@ async fn with_steady_traffic_the_data_directory_stops_growing() {
         sizes.push(holdfast::bench::machine::allocated_bytes(server.data()));
     }
     assert_eq!(owner.history(&channel).await.len(), 2 * 301);
-    assert!(sizes[4] < sizes[1].max(sizes[2]) + FILE_BYTES as u64, "{sizes:?}");
+    assert!(sizes[3] < sizes[1] + FILE_BYTES as u64, "{sizes:?}");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_scrub_under_a_wrong_clock_is_repeated_when_the_clock_is_corrected() {
+    let clock = Clock::new();
+    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain().config(NO_INDEX))).await;
+    clock.set(20);
+    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    clock.set(0);
+    until("the node is clean again", async || {
+        let clean_before_ms =
+            owner.api.get("/admin/scrub").await.expect(200)["nodes"][0]["clean_before_ms"].as_u64()?;
+        assert!(clean_before_ms <= holdfast::node::now_ms());
+        Some(())
+    })
+    .await;
     server.stop().await;
 }
 

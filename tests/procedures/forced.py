@@ -34,7 +34,8 @@ def write_off(world: World, lost: list[Key]) -> None:
             node.run("files", "check")
         # Unlike the messages, this list also has the files that only the hold keeps.
         sizes = {len(world.load.model.files[key].content) for key in lost}
-        if ids := [file["id"] for file in node.get("admin/files")["largest"] if file["bytes"] in sizes]:
+        listed = node.get("admin/files")
+        if ids := {file["id"] for file in listed["largest"] + listed["missing"] if file["bytes"] in sizes}:
             node.run("files", "remove", *ids, "--yes")
             raise NotYet(f"{ids} are still referred to")
 

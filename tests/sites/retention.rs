@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::support::retention::{Clock, expire, shorten, write_everything};
+use crate::support::retention::{Clock, NO_INDEX, expire, shorten, write_everything};
 use crate::support::sites::{Site, file, node};
 use crate::support::{Server, residue, until};
 
 async fn start(name: &'static str, clock: &Clock) -> Site {
     let (options, address) = node();
-    Site { name, server: Server::start(clock.options(options)).await, address }
+    Site { name, server: Server::start(clock.options(options.config(NO_INDEX))).await, address }
 }
 
 #[tokio::test]
@@ -27,6 +27,7 @@ async fn expired_text_and_a_lost_zone_leave_the_disks_of_another_site() {
     );
     shorten(&first.server, &channel, 3).await;
     shorten(&first.server, "zones", 7).await;
+    first.sync(&second).await;
     owner.api.post("/admin/holds", json!({"name": "Case 12", "channel_ids": [held]})).await.expect(201);
     write_everything(&owner, &member, &channel, &expired).await;
     let plan = crate::support::files::send_file(&owner, &board, &moved, moved.as_bytes()).await;

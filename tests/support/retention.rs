@@ -8,6 +8,9 @@ use super::files::send_file;
 use super::people::client_id;
 use super::{Options, Person, Server};
 
+/// A scrub waits for the indexer, which has a low priority.
+pub(crate) const NO_INDEX: &str = "[search]\nindex = false\n";
+
 /// A clock that any number of servers share.
 pub(crate) struct Clock(tempfile::TempDir);
 

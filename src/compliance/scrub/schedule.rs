@@ -34,10 +34,18 @@ pub(super) fn next_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
     Ok(is_needed(view, last.covers_ms)?.then_some(last.started_ms + SCRUB_EVERY_MS))
 }
 
+/// Whether a time was taken from a clock that was ahead. It then promises nothing.
+pub(super) const fn is_ahead(at_ms: u64, now_ms: u64) -> bool {
+    at_ms.saturating_sub(now_ms) > crate::limits::CLOCK_CHECK_MS
+}
+
 /// What the leader has to log now.
 pub(super) fn due(view: &dyn View, now_ms: u64) -> Result<Option<Action>, ViewError> {
-    if view.row::<Scrub>(Key::Scrub)?.is_none() {
+    let Some(last) = view.row::<Scrub>(Key::Scrub)? else {
         return Ok(is_needed(view, 0)?.then_some(Action::Schedule(())));
+    };
+    if is_ahead(last.started_ms, now_ms) {
+        return Action::start(view).map(Some);
     }
     next_ms(view)?.filter(|next_ms| now_ms >= *next_ms).map(|_| Action::start(view)).transpose()
 }

@@ -142,7 +142,7 @@ fn nodes(app: &App, scrub: &Scrub, now_ms: u64) -> Result<Vec<ScrubPlace>, ViewE
         };
         let needs_admin = matches!(reason, Some(ScrubReason::NoRoom | ScrubReason::Failed | ScrubReason::Leftovers));
         let due_ms = (!needs_admin).then_some(scrub.started_ms + SCRUB_GRACE_MS);
-        let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0);
+        let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0 && !schedule::is_ahead(*at, now_ms));
         Ok(ScrubPlace { clean_before_ms, details, ..ScrubPlace::new(name, reason, due_ms, now_ms) })
     };
     numbers.into_iter().map(u32::from).map(place).collect()
@@ -156,11 +156,12 @@ fn other_sites(view: &dyn View, scrub: &Scrub, now_ms: u64) -> Result<Vec<ScrubP
             (Some(ScrubReason::Removed), None)
         } else {
             (
-                (report.clean_before_ms < scrub.covers_ms).then_some(ScrubReason::Unreported),
+                (report.clean_before_ms < scrub.covers_ms || schedule::is_ahead(report.clean_before_ms, now_ms))
+                    .then_some(ScrubReason::Unreported),
                 site_due_ms(report, scrub.covers_ms, now_ms),
             )
         };
-        let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0);
+        let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0 && !schedule::is_ahead(*at, now_ms));
         places.push(ScrubPlace { clean_before_ms, ..ScrubPlace::new(site.name, reason, due_ms, now_ms) });
     }
     Ok(places)
@@ -184,7 +185,7 @@ fn site_due_ms(report: SiteScrub, covers_ms: u64, now_ms: u64) -> Option<u64> {
 pub fn site_report(app: &App) -> Result<Option<SiteScrub>, ViewError> {
     let view = app.node.projection();
     let Some(scrub) = view.row::<Scrub>(Key::Scrub)? else { return Ok(None) };
-    let nodes = nodes(app, &scrub, 0)?;
+    let nodes = nodes(app, &scrub, holdfast_base::clock::now_ms())?;
     let is_running = nodes.iter().any(|node| node.reason.is_some());
     let start_ms = if is_running { Some(scrub.started_ms) } else { schedule::next_ms(view)? };
     Ok(Some(SiteScrub {

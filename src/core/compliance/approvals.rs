@@ -138,6 +138,22 @@ pub(super) fn withdraw(ctx: &mut Context<'_>, id: u64) -> Ruled<()> {
     store(ctx, "approval.withdraw", Approval { state: ApprovalState::Withdrawn.into(), ..old })
 }
 
+/// Withdraws the pending requests about a policy or hold that has changed, because their terms were based on the old one.
+pub(crate) fn withdraw_outdated(ctx: &mut Context<'_>, changed: Key) -> Result<(), ViewError> {
+    for row in latest(&ctx.changes)?.into_iter().filter(|row| row.state() == ApprovalState::Pending) {
+        let subject = match &row.terms {
+            Some(Terms::Retention(change)) => Key::Policy(change.target),
+            Some(Terms::HoldRelease(id)) => Key::Hold(*id),
+            _ => continue,
+        };
+        if subject == changed {
+            ctx.changes
+                .put(Key::Approval(row.id), Approval { state: ApprovalState::Withdrawn.into(), ..(*row).clone() })?;
+        }
+    }
+    Ok(())
+}
+
 /// The actor's request for a subject, decided by a user who is still an admin.
 fn decided(ctx: &Context<'_>, id: u64, subject: ApprovalSubject) -> Ruled<Arc<Approval>> {
     let requester = acting_admin(ctx, subject)?;

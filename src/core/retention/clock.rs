@@ -35,7 +35,7 @@ impl ExpiryPause {
                 "Expiry is paused because the date could not be verified. If it is right, run `holdfast retention run --confirm`."
             }
             Self::Restore => {
-                "Expiry is paused after a restore. Check the policies and holds, then run `holdfast retention run --confirm`."
+                "Expiry is paused after a restore or a forced takeover. Check the policies and holds, then run `holdfast retention run --confirm`."
             }
             Self::SiteTooOld => {
                 "Expiry is paused because a site runs a version without retention and holds. Update that site."

@@ -1,18 +1,20 @@
 //! The holds, policies, erasures and floors in force. A backup repository has the newest list, so that an older backup brings nothing back and
 //! forgets no hold.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use prost::Message as _;
 
 use super::commands::Action;
-use super::{scan, update_state};
+use super::{holds, scan, update_state};
 use crate::chat::{Context, Ruled};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::MANIFEST_COMMAND_BYTES;
 use crate::refusal::RefusalCode;
-use crate::rows::Value;
+use crate::rows::{Membership, Reference, Value};
 use crate::sites::packet::Fact;
 use crate::sites::{self, Read};
 use crate::view::View;
@@ -89,14 +91,29 @@ impl Manifest {
     }
 }
 
+/// The conversations that held people are in. An older backup may lack those memberships, and would purge without preserving.
+fn held_memberships(view: &dyn View) -> Read<BTreeSet<Key>> {
+    let mut keys = BTreeSet::new();
+    for user in holds::active(view)?.iter().flat_map(|(_, hold)| &hold.users).copied().map(UserId) {
+        for found in scan::by_id::<Membership>(view, |channel| Key::Membership(user, ChannelId(channel))) {
+            keys.insert(Key::HeldMember(ChannelId(found?.0), user));
+        }
+    }
+    Ok(keys)
+}
+
 /// Reads the list.
 pub fn read(view: &dyn View) -> Read<Manifest> {
     let mut entries = Vec::new();
     // In reverse, so that the list has every hold that is older than one of its floors.
-    for found in KINDS.into_iter().rev().flat_map(|key| scan::values(view, scan::kind_of(key))) {
-        let (key, value) = found?;
-        let cells = sites::retention::cells_of(view, key)?;
-        entries.push(ManifestEntry { key: key.encode().to_vec().into(), value: value.encode().into(), cells });
+    for kind in KINDS.into_iter().rev() {
+        let current = if matches!(kind, Key::HeldMember(..)) { held_memberships(view)? } else { BTreeSet::new() };
+        let current = current.into_iter().map(|key| Ok((key, Value::from(Reference::default()))));
+        for found in current.chain(scan::values(view, scan::kind_of(kind))) {
+            let (key, value) = found?;
+            let cells = sites::retention::cells_of(view, key)?;
+            entries.push(ManifestEntry { key: key.encode().to_vec().into(), value: value.encode().into(), cells });
+        }
     }
     entries.reverse();
     Ok(Manifest { entries })

@@ -17,7 +17,7 @@ pub mod scan;
 mod sweep;
 
 use crate::chat::{Context, Reply, Ruled};
-use crate::command::Command;
+use crate::command::{Command, PairEvent};
 use crate::keys::Key;
 use crate::limits::PURGE_ROWS_MAX;
 use crate::refusal::{RefusalCode, at_most};
@@ -80,6 +80,7 @@ fn matters(write: &Write) -> bool {
     match (write.key, &write.before, &write.after) {
         (Key::Message(..), None, Some(Value::Message(row))) => row.late_ms > 0 || row.is_imported(),
         (Key::Message(..) | Key::Tally(..) | Key::Reactions(..), before, _) => before.is_some(),
+        (_, _, Some(Value::Audit(row))) => row.action == PairEvent::PromotedByForce.action(),
         (Key::Member(..), before, after) => before.is_some() != after.is_some(),
         (key, before, after) => (is_rule(key) || key == Key::LastRestore) && before != after,
     }
@@ -98,11 +99,15 @@ pub(crate) fn follow(ctx: &mut Context<'_>, before: &dyn View, command: &Command
     let writes: Vec<Write> = relevant().cloned().collect();
     ctx.changes.scan_own_writes();
     for write in &writes {
+        if matches!(write.key, Key::Policy(_) | Key::Hold(_)) {
+            crate::compliance::approvals::withdraw_outdated(ctx, write.key)?;
+        }
         match (write.key, &write.before, &write.after) {
             (Key::Floor(channel), ..) => floor::request_purge(ctx, channel.0)?,
             (Key::Hold(id), ..) => ctx.changes.put(Key::HoldSeen(id), Reference { id: ctx.now_ms })?,
             (Key::Policy(_), ..) => crate::chat::settings::announce(ctx)?,
-            (Key::LastRestore, ..) => update_state(ctx, |state| state.restored = true)?,
+            // A forced promotion may lack the latest holds, as a restore may.
+            (Key::LastRestore | Key::Audit(_), ..) => update_state(ctx, |state| state.restored = true)?,
             (Key::Message(stream, _), None, Some(Value::Message(row))) => {
                 let channel = floor::channel_of(&ctx.changes, stream)?;
                 if floor::of(&ctx.changes, channel)?.has_expired(row.id, row.created_ms) {

@@ -200,7 +200,7 @@ pub struct RetentionState {
     /// The latest plausible reading of the clock. 0: none yet.
     #[prost(uint64, tag = "1")]
     pub verified_ms: u64,
-    /// The state is from a backup, and no admin has confirmed its policies since.
+    /// The state is from a backup or a forced takeover, and no admin has confirmed its policies since.
     #[prost(bool, tag = "2")]
     pub restored: bool,
     /// When the last complete run began. 0: a run is due.

@@ -63,7 +63,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The latest approval requests of this site. */
+        /** The latest approval requests of this site. With duties separated, only those that concern the caller's duty. */
         get: operations["list_admin_approvals"];
         put?: never;
         /** Asks for a second admin's approval, which must come within 72 hours. */
@@ -892,6 +892,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/discovery": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Requests an e-discovery export. After a second admin has approved, the requester starts it with `POST /exports`. */
+        post: operations["request_discovery"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/doctor": {
         parameters: {
             query?: never;
@@ -904,6 +921,109 @@ export interface paths {
          *     does not answer.
          */
         get: operations["get_admin_doctor"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/duties": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who holds which duty. */
+        get: operations["get_duties"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/duties/holders/{user_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Assigns or removes a user's one duty. For owners, and with separation on also for the security duty. */
+        put: operations["assign_duty"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/duties/requests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Asks a second person to approve one admin request. After the approval, send that request again. */
+        post: operations["request_second_person"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/duties/separation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Turns the separation of duties on, or with a second person off. */
+        put: operations["set_separation"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/erasures": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The latest erasures, with what each leaves. */
+        get: operations["list_admin_erasures"];
+        put?: never;
+        /** Requests the erasure of a person. The approval carries it out, which cannot be undone. */
+        post: operations["request_erasure"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/erasures/{user_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The erasure of one person. */
+        get: operations["get_admin_erasure"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1047,6 +1167,58 @@ export interface paths {
          *     message that has nothing else is deleted. It works on a full disk.
          */
         post: operations["create_admin_file_removal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/holds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The legal holds, including released ones. */
+        get: operations["list_admin_holds"];
+        put?: never;
+        /** Places a legal hold. From now on, every covered version of a message is preserved. */
+        post: operations["place_hold"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/holds/{hold_id}/extension": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Adds conversations, people or time to a hold. A released hold becomes active again. */
+        post: operations["extend_hold"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/holds/{hold_id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Asks for the release of a hold. What only it covers is discarded seven days after the approval. */
+        post: operations["release_hold"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1221,6 +1393,43 @@ export interface paths {
         put?: never;
         /** Sends a mail with these settings, without storing them. */
         post: operations["test_admin_mail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/mlps": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Which requirements of MLPS 2.0 level 3 this node meets. */
+        get: operations["get_mlps_report"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/mlps/preset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Tightens the sign-in rules, requires two-factor authentication of owners, admins and auditors, and turns separation on if no duty is
+         *     vacant. It relaxes nothing, and can be repeated.
+         */
+        post: operations["apply_mlps_preset"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1521,6 +1730,96 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/retention": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The retention policies, and the state of expiry. */
+        get: operations["get_admin_retention"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/retention/policies/{target}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The periods of a target, whether they are its own or inherited. */
+        get: operations["get_retention_policy"];
+        /**
+         * Sets the periods of `channels`, `direct`, `zones`, or of one channel, app or help desk. A shorter period becomes a request, and takes effect
+         *     seven days after its approval. Any other change takes effect immediately, and cancels a pending one.
+         */
+        put: operations["set_retention"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/retention/policies/{target}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Counts what a change of a policy would remove, and changes nothing. */
+        post: operations["preview_retention"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/retention/run": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts the daily run now. */
+        post: operations["run_retention"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/scrub": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Until when each node, site and backup target may hold removed text. */
+        get: operations["get_admin_scrub"];
+        put?: never;
+        /** Erases removed text and files from the disks of this site's nodes, in the background. */
+        post: operations["start_scrub"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/second-factor": {
         parameters: {
             query?: never;
@@ -1534,6 +1833,41 @@ export interface paths {
         put: operations["set_admin_second_factor"];
         post?: never;
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The sign-in rules and the locked accounts. */
+        get: operations["get_sign_in_rules"];
+        /** Replaces the sign-in rules; a missing field turns its rule off. For owners, and with separation on also for the security duty. */
+        put: operations["set_sign_in_rules"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/sign-in/locks/{user_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Unlocks an account at this site. */
+        delete: operations["unlock_user"];
         options?: never;
         head?: never;
         patch?: never;
@@ -2147,6 +2481,23 @@ export interface paths {
         post?: never;
         /** Disables a user and ends its sessions. Its messages stay. */
         delete: operations["disable_app_user"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/app/users/{user}/erasure": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Erases a user. This cannot be undone, and the app cannot use this ID again. */
+        post: operations["erase_app_user"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -3269,6 +3620,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/retention": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How long a conversation's messages are kept. */
+        get: operations["get_channel_retention"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/slow-mode": {
         parameters: {
             query?: never;
@@ -3910,6 +4278,23 @@ export interface paths {
         head?: never;
         /** Changes one's own name or language. */
         patch: operations["update_me"];
+        trace?: never;
+    };
+    "/api/v1/me/activity": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Postpones the idle time-out of this session. A client calls it on user input; reads do not count as activity. */
+        post: operations["note_activity"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/api/v1/me/away-reply": {
@@ -5464,6 +5849,26 @@ export interface components {
             /** @description Its managers. */
             managers: components["schemas"]["ChannelManager"][];
         };
+        /** @description One request to the admin API that a second person is to approve. */
+        AdminRequest: {
+            /** @description The JSON body with `***` for each secret; empty if there is none. */
+            body: string;
+            /** @description The HTTP method. */
+            method: string;
+            /** @description The path below `/api/v1`, with its query. */
+            path: string;
+        };
+        /** @description A request that was refused with `second_person_required`. */
+        AdminRequestCreate: {
+            /** @description Its body. Secrets in it are neither stored nor compared. */
+            body?: Record<string, never> | null;
+            /** @description `POST`, `PUT`, `PATCH` or `DELETE`. */
+            method: string;
+            /** @description Its path below `/api/v1`, with the query. */
+            path: string;
+            /** @description Shown to the approver and kept in the audit log. */
+            reason: string;
+        };
         /**
          * @description English or Chinese.
          * @enum {string}
@@ -5668,6 +6073,11 @@ export interface components {
             origins?: string[] | null;
             role?: null | components["schemas"]["AppRole"];
         };
+        /** @description What an erasure includes. */
+        AppErasure: {
+            /** @description Also deletes the user's messages and files. */
+            delete_messages?: boolean;
+        };
         /**
          * @description The roles that the users of an app can have.
          * @enum {string}
@@ -5739,6 +6149,8 @@ export interface components {
             expires_ms: number;
             /** @description Its ID. */
             id: string;
+            /** @description It is pending, and the organisation's only admin can approve it without a second person. */
+            may_approve_alone: boolean;
             /** @description The requester's reason. */
             reason: string;
             /** @description The only user who can use it. */
@@ -5749,6 +6161,7 @@ export interface components {
             state: components["schemas"]["ApprovalState"];
             /** @description What it allows. */
             subject: components["schemas"]["ApprovalSubject"];
+            terms?: null | components["schemas"]["ApprovalTerms"];
         };
         /** @description A new request. */
         ApprovalCreate: {
@@ -5776,7 +6189,15 @@ export interface components {
          * @description What an approval allows.
          * @enum {string}
          */
-        ApprovalSubject: "export";
+        ApprovalSubject: "export" | "retention" | "hold_release" | "discovery" | "erasure" | "admin_request";
+        /** @description The details of a request. Only the field of its subject is present. */
+        ApprovalTerms: {
+            admin_request?: null | components["schemas"]["AdminRequest"];
+            discovery?: null | components["schemas"]["DiscoveryTerms"];
+            erasure?: null | components["schemas"]["ErasureTerms"];
+            hold_release?: null | components["schemas"]["HoldSubject"];
+            retention?: null | components["schemas"]["RetentionTerms"];
+        };
         /** @description Somebody who is asked to confirm a message. */
         Asked: {
             /**
@@ -6819,6 +7240,11 @@ export interface components {
             desk_id?: string | null;
             /** @description The two people of a direct channel; empty otherwise. */
             direct_user_ids: string[];
+            /**
+             * Format: int64
+             * @description The lowest `seq`; everything below it has expired. Absent: 1.
+             */
+            first_seq?: number | null;
             group?: null | components["schemas"]["Group"];
             /** @description The channel's id. */
             id: string;
@@ -6952,6 +7378,12 @@ export interface components {
             existing_name: string;
             /** @description Its name there. */
             name: string;
+        };
+        /** @description How long a conversation's messages are kept. */
+        ChannelRetention: {
+            next: null | components["schemas"]["RetentionChange"];
+            /** @description The periods now. */
+            periods: components["schemas"]["RetentionPeriods"];
         };
         /** @description What a manager may change of a channel. */
         ChannelUpdate: {
@@ -7797,6 +8229,57 @@ export interface components {
             /** @description What was found and what to do, in English. */
             detail: string;
         };
+        /** @description A request for an e-discovery export. Without people and channels, it covers all conversations. */
+        DiscoveryCreate: {
+            /** @description Conversations by ID, or public channels by name. */
+            channel_ids?: string[];
+            /**
+             * Format: int64
+             * @description Only messages from this time on, in Unix milliseconds.
+             */
+            from_ms?: number | null;
+            /** @description Shown to the approver and kept in the audit log. */
+            reason: string;
+            /** @description The `age` public key that the export is encrypted to. */
+            recipient: string;
+            /**
+             * Format: int64
+             * @description Only messages before this time.
+             */
+            until_ms?: number | null;
+            /** @description People, by ID or username: what they wrote, and their conversations. */
+            user_ids?: string[];
+            /** @description Only messages with one of these words or phrases in any version. */
+            words?: string[];
+        };
+        /** @description A person or conversation in a request. */
+        DiscoverySubject: {
+            /** @description Its ID. */
+            id: string;
+            /** @description Its name; empty if this site does not hold it. */
+            name: string;
+        };
+        /** @description What an e-discovery export contains. */
+        DiscoveryTerms: {
+            /** @description The conversations. */
+            channels: components["schemas"]["DiscoverySubject"][];
+            /**
+             * Format: int64
+             * @description Only messages from this time on.
+             */
+            from_ms: number | null;
+            /** @description The people. */
+            people: components["schemas"]["DiscoverySubject"][];
+            /** @description The `age` public key that it is encrypted to. */
+            recipient: string;
+            /**
+             * Format: int64
+             * @description Only messages before this time.
+             */
+            until_ms: number | null;
+            /** @description Only messages with one of these words, if there are any. */
+            words: string[];
+        };
         /** @description The disk under the data directory at one moment. */
         DiskState: {
             /** @description Whether writes are accepted. */
@@ -7965,7 +8448,38 @@ export interface components {
             took_ms: number;
         };
         /** @description What happened. The JSON form is what a WebSocket carries, with the log position added. */
-        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        /** @description Who holds which duty. */
+        Duties: {
+            /** @description The users with a duty. */
+            holders: components["schemas"]["DutyHolder"][];
+            /** @description Whether duties are enforced. */
+            separation: boolean;
+            /** @description Those of system, security and audit that have no active holder. */
+            vacant: components["schemas"]["Duty"][];
+        };
+        /**
+         * @description An area of administration.
+         * @enum {string}
+         */
+        Duty: "system" | "security" | "audit" | "compliance";
+        /** @description A user's new duty. */
+        DutyAssignment: {
+            duty?: null | components["schemas"]["Duty"];
+        };
+        /** @description A user with a duty. */
+        DutyHolder: {
+            /** @description False if the account is disabled, linked to a directory, or lacks the duty's role. */
+            active: boolean;
+            /** @description The display name. */
+            display_name: string;
+            /** @description The duty. */
+            duty: components["schemas"]["Duty"];
+            /** @description The user. */
+            user_id: string;
+            /** @description The sign-in name. */
+            username: string;
+        };
         /** @description What a message said before it was edited. */
         EarlierText: {
             /** @description Markdown. */
@@ -7998,6 +8512,67 @@ export interface components {
             /** @description Valid once. */
             ticket: string;
         };
+        /** @description An erasure at this site. Times are Unix milliseconds. */
+        Erasure: {
+            /** @description Whether the messages and files are deleted too. */
+            delete_messages: boolean;
+            /**
+             * Format: int64
+             * @description When the erasure was ordered.
+             */
+            erased_ms: number;
+            /**
+             * Format: int64
+             * @description When it was done.
+             */
+            finished_ms: number | null;
+            /** @description What stays. The list is complete once it is done. */
+            remains: components["schemas"]["ErasureRemainder"][];
+            /** @description How far it is. */
+            state: components["schemas"]["ErasureState"];
+            /** @description The account. */
+            user_id: string;
+            /** @description Its new username. */
+            username: string;
+        };
+        /** @description A request to erase a person. */
+        ErasureCreate: {
+            /** @description Also deletes their messages and files. */
+            delete_messages?: boolean;
+            /** @description Shown to the approver and kept in the audit log. */
+            reason: string;
+            /** @description The person's ID or username. */
+            user_id: string;
+        };
+        /** @description The latest erasures. */
+        ErasureList: {
+            /** @description Newest first; at most 200. */
+            items: components["schemas"]["Erasure"][];
+        };
+        /** @description Something that an erasure leaves. */
+        ErasureRemainder: {
+            /** @description What it is. */
+            kind: components["schemas"]["RemainderKind"];
+            /**
+             * Format: int64
+             * @description When it is due to be removed. Null if no date can be given.
+             */
+            until_ms: number | null;
+        };
+        /**
+         * @description How far an erasure is.
+         * @enum {string}
+         */
+        ErasureState: "running" | "done";
+        /** @description Whom an approval erases. */
+        ErasureTerms: {
+            /** @description Their messages and files are deleted too. */
+            delete_messages: boolean;
+            /** @description Their current display name and username. */
+            name: string;
+            /** @description The person. */
+            user_id: string;
+        };
         /** @description The events after a position. */
         EventPage: {
             /** @description Each is a `LiveEvent`, or an event of a later version. */
@@ -8023,6 +8598,11 @@ export interface components {
          * @enum {string}
          */
         ExistingAccounts: "skip" | "new_password";
+        /**
+         * @description Why nothing expires.
+         * @enum {string}
+         */
+        ExpiryPause: "clock" | "restore" | "site_too_old" | "catching_up";
         /** @description The numbers of records and files in an export. */
         ExportCounts: {
             /**
@@ -8050,10 +8630,15 @@ export interface components {
              * @description People and bots.
              */
             people: number;
+            /**
+             * Format: int64
+             * @description Only in e-discovery: preserved versions of messages.
+             */
+            preserved?: number;
         };
         /** @description A new export. */
         ExportCreate: {
-            /** @description For `everything`: the caller's request that a second admin has approved. */
+            /** @description For `everything` and `discovery`: the caller's request that a second admin has approved. */
             approval_id?: string | null;
             /** @description Anyone can export `own`. The other scopes are for admins. */
             scope: components["schemas"]["ExportScope"];
@@ -8127,7 +8712,7 @@ export interface components {
          * @description What an export contains.
          * @enum {string}
          */
-        ExportScope: "own" | "public" | "everything";
+        ExportScope: "own" | "public" | "everything" | "discovery";
         /**
          * @description The state of an export.
          * @enum {string}
@@ -8924,6 +9509,78 @@ export interface components {
             /** @description The file name. */
             name: string;
         };
+        /** @description A new hold. */
+        HoldCreate: {
+            /** @description IDs of conversations, or names of public channels. */
+            channel_ids?: string[];
+            /**
+             * Format: int64
+             * @description Only messages from this time on, in Unix milliseconds.
+             */
+            from_ms?: number | null;
+            /** @description The name of the matter. */
+            name: string;
+            /** @description Why. */
+            reason?: string;
+            /**
+             * Format: int64
+             * @description Only messages before this time.
+             */
+            until_ms?: number | null;
+            /** @description IDs or usernames. The hold covers what they write, and every conversation that they are in or join. */
+            user_ids?: string[];
+        };
+        /** @description An addition to a hold. */
+        HoldExtension: {
+            /** @description More conversations. */
+            channel_ids?: string[];
+            /**
+             * Format: int64
+             * @description An earlier start, in Unix milliseconds; 0: none.
+             */
+            from_ms?: number | null;
+            /**
+             * Format: int64
+             * @description A later end; 0: none.
+             */
+            until_ms?: number | null;
+            /** @description More people. */
+            user_ids?: string[];
+        };
+        /** @description All holds. */
+        HoldList: {
+            /** @description Newest first. */
+            items: components["schemas"]["LegalHold"][];
+            /**
+             * Format: int64
+             * @description The number of preserved versions and other records at this site.
+             */
+            preserved: number;
+            /** @description The organisation's time zone, in which the days of a hold count. */
+            time_zone: string;
+        };
+        /** @description A request to release a hold. */
+        HoldRelease: {
+            /** @description Shown to the approver and kept in the audit log. */
+            reason: string;
+        };
+        /** @description Whether a site has a hold. */
+        HoldSite: {
+            /** @description The site's name. */
+            name: string;
+            /**
+             * Format: int64
+             * @description Since when it has had the hold in its current form, in Unix milliseconds. Null: not confirmed.
+             */
+            since_ms: number | null;
+        };
+        /** @description A channel, a person or a hold. */
+        HoldSubject: {
+            /** @description Its ID. */
+            id: string;
+            /** @description Empty if this site does not know it. */
+            name: string;
+        };
         /** @description A weekly period in the organisation's time zone. */
         Hours: {
             /** @description The days on which it starts: 1 is Monday, 7 is Sunday. */
@@ -9257,6 +9914,43 @@ export interface components {
             person: string;
             /** @enum {string} */
             reason: "name_taken" | "name_twice" | "no_name" | "no_id" | "not_in_group" | "disabled";
+        };
+        /** @description A legal hold. Times are Unix milliseconds. */
+        LegalHold: {
+            /** @description Its conversations. */
+            channels: components["schemas"]["HoldSubject"][];
+            /**
+             * Format: int64
+             * @description It covers messages from this time on.
+             */
+            from_ms: number | null;
+            /** @description Its ID. */
+            id: string;
+            /** @description The name of the matter. Empty at a branch. */
+            name: string;
+            /** @description Who placed it; empty for the operator. */
+            officer_name: string;
+            /**
+             * Format: int64
+             * @description When that was.
+             */
+            placed_ms: number;
+            /** @description Why it was placed. */
+            reason: string;
+            /**
+             * Format: int64
+             * @description When it was released.
+             */
+            released_ms: number | null;
+            /** @description The sites, while it is active. */
+            sites: components["schemas"]["HoldSite"][];
+            /**
+             * Format: int64
+             * @description It covers messages before this time.
+             */
+            until_ms: number | null;
+            /** @description Its people. */
+            users: components["schemas"]["HoldSubject"][];
         };
         /** @description That an account is somebody's. */
         LinkPair: {
@@ -10222,6 +10916,13 @@ export interface components {
          *       "seq": 4
          *     }
          * @example {
+         *       "before_ms": 1764316800000,
+         *       "channel_id": "1764316800000001024",
+         *       "event": "messages.expired",
+         *       "first_seq": 2,
+         *       "pos": "4740"
+         *     }
+         * @example {
          *       "event": "keywords.updated",
          *       "pos": "4737"
          *     }
@@ -10364,7 +11065,21 @@ export interface components {
          *       "history": "13907095858110791681"
          *     }
          */
-        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        /** @description An account that failed sign-ins have locked. */
+        LockedAccount: {
+            /** @description The display name. */
+            display_name: string;
+            /**
+             * Format: int64
+             * @description When the lock ends, in Unix milliseconds.
+             */
+            until_ms: number;
+            /** @description The user. */
+            user_id: string;
+            /** @description The sign-in name. */
+            username: string;
+        };
         /** @description The last reading of the whole log that somebody asked for. */
         LogCheck: {
             /**
@@ -10616,10 +11331,20 @@ export interface components {
         };
         /** @description Oneself. */
         Me: {
+            duty?: null | components["schemas"]["Duty"];
+            /**
+             * Format: int32
+             * @description The idle time-out, if there is one. See `POST /me/activity`.
+             */
+            idle_minutes?: number | null;
+            /** @description The password must be changed because of its age. Absent: no. */
+            password_expired?: boolean;
             /** @description The log position that this answer is at least at. */
             pos: string;
             /** @description Nothing else can be done before a second factor is set up. */
             second_factor_needed: boolean;
+            /** @description Duties are separated. Absent: no. */
+            separation?: boolean;
             /** @description The session that asks. */
             session: components["schemas"]["Session"];
             /** @description The organisation's settings. */
@@ -10888,6 +11613,8 @@ export interface components {
              */
             edited_ms?: number | null;
             everybody?: null | components["schemas"]["Everybody"];
+            /** @description It has expired. It then also counts as deleted, and has no sender. Absent: no. */
+            expired?: boolean;
             /** @description Its files, in their order. Absent: it has none. */
             files?: components["schemas"]["File"][];
             forwarded?: null | components["schemas"]["Source"];
@@ -11029,6 +11756,11 @@ export interface components {
         };
         /** @description Some messages of a channel, in the order of `seq`. */
         MessagePage: {
+            /**
+             * Format: int64
+             * @description The lowest `seq`; everything below it has expired. Absent: 1.
+             */
+            first_seq?: number | null;
             /** @description There are newer ones. */
             has_after: boolean;
             /** @description There are older ones. */
@@ -11165,6 +11897,28 @@ export interface components {
             /** @description The repository: one of the server's backup targets, by its name. */
             target?: string | null;
         };
+        /** @description Messages of a conversation and its threads have expired. Clients discard their copies and load what they show again. */
+        MessagesExpiredEvent: {
+            /**
+             * Format: int64
+             * @description Only messages from before this time have expired, in Unix milliseconds.
+             */
+            before_ms: number;
+            /** @description The conversation. */
+            channel_id: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "messages.expired";
+            /**
+             * Format: int64
+             * @description Its lowest `seq` now.
+             */
+            first_seq: number;
+            /** @description The position to resume from. */
+            pos: string;
+        };
         /** @description What was found, and what became of it. */
         MessagesRestored: components["schemas"]["PutBack"] & {
             /**
@@ -11192,6 +11946,25 @@ export interface components {
             /** @description The first 100 messages that cannot come back, or only in part. */
             problems: components["schemas"]["MessageProblem"][];
         };
+        /** @description One requirement. */
+        MlpsCheck: {
+            /** @description Its stable name. */
+            code: string;
+            /** @description What it needs, in English. */
+            detail: string;
+            /** @description Whether it is met. */
+            state: components["schemas"]["MlpsState"];
+        };
+        /** @description How this node compares with MLPS 2.0 level 3. It is not a certification. */
+        MlpsReport: {
+            /** @description One item per requirement. */
+            checks: components["schemas"]["MlpsCheck"][];
+        };
+        /**
+         * @description Whether a requirement is met.
+         * @enum {string}
+         */
+        MlpsState: "met" | "unmet" | "manual";
         /** @description A failure of a request to a model. */
         ModelFailure: {
             code: string;
@@ -11667,6 +12440,16 @@ export interface components {
             /** @description Of new messages only those that have one of these words; empty: all. */
             words: string[];
         };
+        /** @description What a site still stores outside its zone. */
+        OutsideZone: {
+            /**
+             * Format: int64
+             * @description Channels and users, as of its last run. Null: not confirmed.
+             */
+            count: number | null;
+            /** @description The site's name. */
+            site: string;
+        };
         /** @description The state of the server for whoever runs it. */
         Overview: {
             /** @description Whether the other machine would take over by itself if the active one failed now. */
@@ -12011,6 +12794,11 @@ export interface components {
                 desk_id?: string | null;
                 /** @description The two people of a direct channel; empty otherwise. */
                 direct_user_ids: string[];
+                /**
+                 * Format: int64
+                 * @description The lowest `seq`; everything below it has expired. Absent: 1.
+                 */
+                first_seq?: number | null;
                 group?: null | components["schemas"]["Group"];
                 /** @description The channel's id. */
                 id: string;
@@ -12235,6 +13023,8 @@ export interface components {
                  */
                 edited_ms?: number | null;
                 everybody?: null | components["schemas"]["Everybody"];
+                /** @description It has expired. It then also counts as deleted, and has no sender. Absent: no. */
+                expired?: boolean;
                 /** @description Its files, in their order. Absent: it has none. */
                 files?: components["schemas"]["File"][];
                 forwarded?: null | components["schemas"]["Source"];
@@ -13465,6 +14255,8 @@ export interface components {
             body: string;
             /** @description It was deleted. Absent: no. */
             deleted?: boolean;
+            /** @description It has expired. It then also counts as deleted, and has no sender. Absent: no. */
+            expired?: boolean;
             /** @description The name of its first file, where it has no text. */
             file?: string | null;
             /** @description Who wrote it. */
@@ -13642,6 +14434,11 @@ export interface components {
             /** @description The recipient's sign-in name. */
             username: string;
         };
+        /**
+         * @description What an erasure can leave.
+         * @enum {string}
+         */
+        RemainderKind: "messages" | "legal_hold" | "preserved" | "typed_names" | "answers" | "audit_log" | "change_feed" | "disks_and_backups" | "other_sites" | "external";
         /** @description Replies by all members were turned on or off in an announcement channel. */
         RepliesUpdatedEvent: {
             /** @description Whether all members may reply now. */
@@ -14115,6 +14912,46 @@ export interface components {
          * @enum {string}
          */
         RestoreStage: "checking" | "reading" | "opening" | "placing";
+        /** @description An approved change that has not taken effect. */
+        RetentionChange: {
+            /**
+             * Format: int64
+             * @description When it does, in Unix milliseconds.
+             */
+            from_ms: number;
+            /** @description The periods from then on. */
+            periods: components["schemas"]["RetentionPeriods"];
+        };
+        /**
+         * @description What a policy applies to.
+         * @enum {string}
+         */
+        RetentionKind: "channels" | "direct" | "zones" | "channel" | "app" | "desk";
+        /** @description How long messages are kept. */
+        RetentionPeriods: {
+            /**
+             * Format: int32
+             * @description Messages expire at this age. 0: never.
+             */
+            delete_after_days: number;
+            /**
+             * Format: int32
+             * @description Whatever is edited, deleted or expires is preserved until its message has this age. 0: nothing is.
+             */
+            preserve_days: number;
+        };
+        /** @description A default or an override. */
+        RetentionPolicy: {
+            /** @description What that is. */
+            kind: components["schemas"]["RetentionKind"];
+            /** @description Its name; empty for a default. */
+            name: string;
+            next: null | components["schemas"]["RetentionChange"];
+            /** @description The periods now. */
+            periods: components["schemas"]["RetentionPeriods"];
+            /** @description `channels`, `direct`, `zones` or an ID. */
+            target: string;
+        };
         /** @description Which backups would stay. */
         RetentionPreview: {
             /** @description The backups of the target, the newest first. */
@@ -14137,6 +14974,65 @@ export interface components {
              *     its days on an append-only target are not over. `append_only`: nothing is removed there. `no_rule`: all stay.
              */
             why: string[];
+        };
+        /** @description What became of a change. */
+        RetentionResult: {
+            approval: null | components["schemas"]["Approval"];
+        };
+        /** @description A request for a run. */
+        RetentionRun: {
+            /** @description Confirms that the clock is right and, after a restore, the policies and holds. */
+            confirm?: boolean;
+        };
+        /** @description The policies, and the state of expiry at this site. Times are Unix milliseconds. */
+        RetentionStatus: {
+            /**
+             * Format: int64
+             * @description The start of the last complete run; null while a requested one is due.
+             */
+            last_run_ms: number | null;
+            /**
+             * Format: int64
+             * @description The server's clock.
+             */
+            now_ms: number;
+            /** @description The sites that must be updated first. */
+            outdated_sites: string[];
+            /** @description All sites, once retention is in use. */
+            outside_zone: components["schemas"]["OutsideZone"][];
+            paused: null | components["schemas"]["ExpiryPause"];
+            /** @description The defaults, then the overrides. */
+            policies: components["schemas"]["RetentionPolicy"][];
+            /**
+             * Format: int64
+             * @description How many messages have been removed so far.
+             */
+            purged_messages: number;
+            /** @description Whether a run or a purge is due or in progress. */
+            running: boolean;
+            /** @description Whether the organisation has only one admin, who can approve alone. */
+            sole_admin: boolean;
+            /**
+             * Format: int64
+             * @description Its last plausible reading.
+             */
+            verified_ms: number | null;
+        };
+        /** @description A requested change of a policy. */
+        RetentionTerms: {
+            /** @description What that is. */
+            kind: components["schemas"]["RetentionKind"];
+            /** @description Its name; empty for a default. */
+            name: string;
+            periods: null | components["schemas"]["RetentionPeriods"];
+            /** @description `channels`, `direct`, `zones` or an ID. */
+            target: string;
+        };
+        /** @description New periods for a target. */
+        RetentionUpdate: {
+            periods: null | components["schemas"]["RetentionPeriods"];
+            /** @description For the approver of a shorter period. */
+            reason?: string;
         };
         /**
          * @description What a person may do in the whole organisation.
@@ -14178,6 +15074,65 @@ export interface components {
          * @enum {string}
          */
         ScheduledKind: "incremental" | "full";
+        /** @description A node, site or backup target. */
+        ScrubPlace: {
+            /**
+             * Format: int64
+             * @description Nothing that was removed before this time is left there; null: unknown.
+             */
+            clean_before_ms?: number | null;
+            /** @description Paths, names of backups, or an error text. */
+            details: string[];
+            /**
+             * Format: int64
+             * @description When it should be clean; null: it is, or there is no date.
+             */
+            due_ms?: number | null;
+            /** @description Its name. */
+            name: string;
+            reason?: null | components["schemas"]["ScrubReason"];
+            /** @description Whether it is clean. */
+            state: components["schemas"]["ScrubState"];
+        };
+        /**
+         * @description Why a node, site or backup target may still have removed data.
+         * @enum {string}
+         */
+        ScrubReason: "working" | "absent" | "no_room" | "unmerged" | "peer" | "backup" | "failed" | "leftovers" | "removed" | "unreported" | "retention" | "pinned" | "append_only" | "kept" | "unreachable";
+        /**
+         * @description Whether a place still has data that the latest scrub covers.
+         * @enum {string}
+         */
+        ScrubState: "clean" | "pending" | "late" | "not_confirmed";
+        /** @description Where removed text may still be stored, and until when. Times are Unix milliseconds. */
+        ScrubStatus: {
+            /**
+             * Format: int64
+             * @description It erases what was removed before this time.
+             */
+            covers_ms?: number | null;
+            /**
+             * Format: int32
+             * @description The days for which the change feed keeps removed text; 0: it is off.
+             */
+            feed_keep_days: number;
+            /**
+             * Format: int64
+             * @description When the next one starts automatically; null: none is needed.
+             */
+            next_ms?: number | null;
+            /** @description The data nodes of this site. */
+            nodes: components["schemas"]["ScrubPlace"][];
+            /** @description The other sites, without their backups. */
+            sites: components["schemas"]["ScrubPlace"][];
+            /**
+             * Format: int64
+             * @description When the latest scrub started; null: there has been none, and the lists are empty.
+             */
+            started_ms?: number | null;
+            /** @description The backup targets of this site. */
+            targets: components["schemas"]["ScrubPlace"][];
+        };
         /** @description What was found. */
         SearchAnswer: {
             /** @description Channels, likewise. */
@@ -14274,6 +15229,11 @@ export interface components {
          * @enum {string}
          */
         SectionKind: "own" | "favourites" | "direct" | "channels";
+        /** @description Whether duties are to be enforced. */
+        SeparationChange: {
+            /** @description True needs holders for system, security and audit. */
+            on: boolean;
+        };
         /** @description What anybody may know of the server. */
         ServerInfo: {
             /** @description The addresses of this cluster's nodes. */
@@ -14288,6 +15248,11 @@ export interface components {
             default_locale: string;
             /** @description People may sign in with the password of the company's directory. */
             has_directory: boolean;
+            /**
+             * Format: int32
+             * @description For how long failed sign-ins lock an account. Absent: they do not.
+             */
+            lock_minutes?: number | null;
             /** @description The most bytes of a message. */
             message_bytes_max: number;
             /** @description The fewest characters of a password. */
@@ -14298,6 +15263,11 @@ export interface components {
             node: components["schemas"]["NodeInfo"];
             /** @description The organisation's name; empty before the set-up. */
             organisation: string;
+            /**
+             * Format: int32
+             * @description How many of lower case, upper case, digits and other characters a new password needs. Absent: any.
+             */
+            password_classes?: number | null;
             /** @description The server is set up. */
             set_up: boolean;
             /** @description The set-up link is locked after too many wrong tries. */
@@ -14527,6 +15497,76 @@ export interface components {
             id: string;
             /** @description What people call it. */
             name: string;
+        };
+        /** @description The sign-in rules. 0 or an empty list turns a rule off. */
+        SignInRules: {
+            /**
+             * @description The addresses and networks that may use the admin API, such as `10.0.0.0/8`.
+             * @default []
+             */
+            admin_networks: string[];
+            /**
+             * Format: int32
+             * @description A session ends after this time without activity.
+             * @default 0
+             */
+            idle_minutes: number;
+            /**
+             * Format: int32
+             * @description How many failed sign-ins in a row lock an account.
+             * @default 0
+             */
+            lock_failures: number;
+            /**
+             * Format: int32
+             * @description For how long.
+             * @default 0
+             */
+            lock_minutes: number;
+            /**
+             * Format: int32
+             * @description Each data node keeps its log files at least this long.
+             * @default 0
+             */
+            log_days: number;
+            /**
+             * Format: int32
+             * @description How many of lower case, upper case, digits and other characters a new password needs.
+             * @default 0
+             */
+            password_classes: number;
+            /**
+             * Format: int32
+             * @description An older password must be changed at the next sign-in.
+             * @default 0
+             */
+            password_days: number;
+            /**
+             * Format: int32
+             * @description How many of a user's last passwords cannot be chosen again, including the current one.
+             * @default 0
+             */
+            password_history: number;
+            /**
+             * Format: int32
+             * @description An account is disabled after this time without a session.
+             * @default 0
+             */
+            unused_days: number;
+        };
+        /** @description The sign-in rules and their effect. */
+        SignInSettings: {
+            /** @description The accounts that are locked at this site. */
+            locked: components["schemas"]["LockedAccount"][];
+            /** @description The rules. */
+            rules: components["schemas"]["SignInRules"];
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+            /** @description The caller's address as the server sees it; null on the admin socket. */
+            your_address: string | null;
         };
         /** @description How somebody signs in. */
         SignInWay: {
@@ -15280,6 +16320,11 @@ export interface components {
         Thread: {
             /** @description The numbers of deleted replies among the newest 100. Absent: none. */
             deleted_seqs?: number[];
+            /**
+             * Format: int64
+             * @description The lowest `seq`; everything below it has expired. Absent: 1.
+             */
+            first_seq?: number | null;
             /** @description Its id: what works on the messages of a channel works on those of a thread, by this id. */
             id: string;
             /**
@@ -17699,6 +18744,32 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    request_discovery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DiscoveryCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_admin_doctor: {
         parameters: {
             query?: {
@@ -17718,6 +18789,189 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DoctorReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_duties: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Duties"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    assign_duty: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DutyAssignment"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Duties"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    request_second_person: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AdminRequestCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_separation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SeparationChange"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Duties"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_admin_erasures: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ErasureList"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    request_erasure: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ErasureCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_admin_erasure: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Erasure"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -17973,6 +19227,113 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["FilesRemoved"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    list_admin_holds: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HoldList"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    place_hold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HoldCreate"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LegalHold"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    extend_hold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                hold_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HoldExtension"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LegalHold"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    release_hold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                hold_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HoldRelease"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Approval"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -18341,6 +19702,53 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MailTest"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_mlps_report: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MlpsReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    apply_mlps_preset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MlpsReport"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -18995,6 +20403,187 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    get_admin_retention: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RetentionStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_retention_policy: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path: {
+                target: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelRetention"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_retention: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                target: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RetentionUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RetentionResult"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    preview_retention: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                target: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RetentionUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RetentionPreview"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    run_retention: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RetentionRun"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RetentionStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_admin_scrub: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ScrubStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    start_scrub: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            202: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ScrubStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_admin_second_factor: {
         parameters: {
             query?: {
@@ -19044,6 +20633,82 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["FactorRules"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_sign_in_rules: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInSettings"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_sign_in_rules: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignInRules"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInSettings"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    unlock_user: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];
@@ -20214,6 +21879,32 @@ export interface operations {
             cookie?: never;
         };
         requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    erase_app_user: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AppErasure"];
+            };
+        };
         responses: {
             204: {
                 headers: {
@@ -22674,6 +24365,30 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    get_channel_retention: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChannelRetention"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     set_channel_slow_mode: {
         parameters: {
             query?: never;
@@ -23933,6 +25648,26 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["User"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    note_activity: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

@@ -117,6 +117,8 @@ pub(crate) struct HoldList {
     items: Vec<LegalHold>,
     /// The number of preserved versions and other records at this site.
     preserved: u64,
+    /// The organisation's time zone, in which the days of a hold count.
+    time_zone: String,
 }
 
 /// The legal holds, including released ones.
@@ -127,7 +129,8 @@ pub(crate) async fn list(State(app): State<App>, _admin: Admin) -> Result<axum::
         let view = app.node.projection();
         let items =
             holds::all(view)?.iter().rev().map(|(id, hold)| LegalHold::of(view, *id, hold)).collect::<Read<_>>()?;
-        Ok(HoldList { items, preserved: retention::state(view)?.unwrap_or_default().preserved })
+        let time_zone = view.row::<holdfast_core::rows::Settings>(Key::Settings)?.unwrap_or_default().time_zone.clone();
+        Ok(HoldList { items, time_zone, preserved: retention::state(view)?.unwrap_or_default().preserved })
     });
     list.await.map(axum::Json)
 }

@@ -48,6 +48,8 @@ pub(crate) async fn list(
         listed.extend(missing.iter().take(most));
         let mut largest = contents::describe(state, &listed)?;
         let (missing_count, missing) = (missing.len() as u64, largest.split_off(largest_count));
+        // A file that only preserved versions have would reveal a hold.
+        largest.retain(|file| file.uses > 0 || file.used_as != contents::FileUse::Private);
         Ok(axum::Json(StoredFiles { largest, missing, missing_count, deleted: app.files.deleted()?.into(), checking }))
     })
     .await

@@ -38,7 +38,8 @@ pub(in crate::scenarios) async fn run(options: &BenchOptions) -> Result<BenchRep
     let (expiry, status) =
         stage.measure(&mut run, async |run| retention(&stage, run, &["run", "--confirm"]).await).await?;
     check_count(&mut run, "expired messages", &status["purged_messages"], messages..=messages);
-    let (scrub, status) = stage.measure(&mut run, async |run| retention(&stage, run, &["scrub", "--wait"]).await).await?;
+    let (scrub, status) =
+        stage.measure(&mut run, async |run| retention(&stage, run, &["scrub", "--wait"]).await).await?;
     if status["nodes"][0]["state"] != "clean" {
         run.report.add_error(format!("the scrub has not finished: {status}"));
     }

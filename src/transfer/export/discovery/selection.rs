@@ -79,7 +79,9 @@ impl Selection {
 
     fn criteria_of<'t>(&self, author: u64, at_ms: u64, texts: impl IntoIterator<Item = &'t String>) -> u8 {
         let DiscoveryTerms { users, from_ms, until_ms, words, .. } = &self.terms;
-        let has_word = |form: String| words.iter().any(|word| form.contains(word));
+        let has_word = |form: String| {
+            words.iter().any(|word| form.contains(word) || holdfast_search::contains_keyword(&form, word))
+        };
         bit(PERSON, users.contains(&author))
             | bit(TIME, (from_ms.unwrap_or(0)..until_ms.unwrap_or(u64::MAX)).contains(&at_ms))
             | bit(WORD, !words.is_empty() && texts.into_iter().map(|one| text::search_form(one)).any(has_word))

@@ -109,7 +109,7 @@ impl Model {
         let (users, channels) =
             (["mia", "adam"].map(|name| first.user_id(name)), ["general", "secret"].map(|name| first.channel_id(name)));
         first.become_site();
-        let has_branch = seed % 3 == 1 && random.below(2) == 0 || seed % 6 == 0;
+        let has_branch = seed % 3 == 1 && random.below(2) == 0 || seed.is_multiple_of(6);
         let mut sites = vec![first.invite(false), first.invite(false)];
         sites.extend(has_branch.then(|| first.invite(true)));
         let all = bit(sites.len() as u32 + 1) - 1;

@@ -289,3 +289,28 @@ fn a_server_with_expired_messages_becomes_a_site() {
     let key = Key::Membership(holdfast::core::ids::UserId(reader), ChannelId(channel));
     assert!(matches!(two.sites[0].node.view.get(&key), Ok(Some(rows::Value::Membership(row))) if row.read_seq == 100));
 }
+
+#[test]
+fn a_restore_preserves_a_conversation_that_a_held_person_joined_after_the_backup() {
+    let mut two = Two::with_old_message();
+    let (channel, site) = (two.channel, &mut two.sites[0]);
+    let (backup, user) = (site.copy(2), site.user_id("olga"));
+    site.admin(hold(0, &[], &[user]));
+    site.ok(by(user), Command::PutMember(c::PutMember { channel, user, role: None }));
+    assert!(site.job(jobs::run));
+    site.restore(backup);
+    assert!(site.messages(channel).is_empty() && two.has_evidence(0, "old"));
+}
+
+#[test]
+fn a_forced_promotion_pauses_expiry_until_it_is_confirmed() {
+    let Two { sites: [mut site, _], channel, .. } = Two::with_old_message();
+    site.ok(
+        Actor::system(),
+        Command::NotePair(c::NotePair { what: c::PairEvent::PromotedByForce.into(), ..Default::default() }),
+    );
+    assert!(!site.job(jobs::run));
+    assert_eq!(site.texts(channel), ["old"]);
+    site.admin(Action::Run(true));
+    assert!(site.job(jobs::run) && site.messages(channel).is_empty());
+}
