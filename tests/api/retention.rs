@@ -52,12 +52,12 @@ async fn a_shorter_period_needs_a_second_person_seven_days_and_a_plausible_clock
     assert_eq!(expire(&server).await["purged_messages"], 2);
     assert_eq!([owner.history(&hall).await.len(), owner.history(&board).await.len()], [0, 1]);
 
-    // Removing an exemption shortens a period, and demoting the other admin does not make the owner the only one.
+    // Removing an exemption shortens a period, and the owner is not the only admin until a week after the other has stepped down.
     let inherit = json!({"periods": null, "reason": "x"});
     let request =
         owner.api.put(&format!("/admin/retention/policies/{board}"), inherit).await.expect(200)["approval"].take();
     let account = format!("/users/{}", second.id);
-    owner
+    second
         .api
         .patch(&account, &owner.api.get(&account).await.expect(200)["version"], json!({"role": "member"}))
         .await
@@ -163,8 +163,16 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     assert_eq!(owner.api.post("/admin/files/removal", json!({"ids": ids})).await.expect(200)["uses"], 1);
     member.api.delete(&format!("/channels/{channel}/members/{}", member.id)).await.expect(204);
     owner.say(&other, "not covered").await;
-    labels.extend(["first", "imported"]);
+    labels.extend(["first", "imported", "slow", "late"]);
+    let slow = member.channel("private", &[]).await;
+    clock.set(-10_000);
+    member.change(&member.say(&slow, &format!("{word} slow")).await, None).await;
     clock.set(8);
+    expire(&server).await;
+    server
+        .import(&history.channel("late", "O").post("late", post("ann", 2, &format!("{word} late"), json!({}))), &[])
+        .await;
+    server.finish_import().await;
     expire(&server).await;
     assert_eq!(owner.history(&channel).await, [Value::Null; 0]);
     server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);

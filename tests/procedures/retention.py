@@ -71,6 +71,10 @@ def check(world: World) -> None:
             sizes = {entry.file_size for entry in export.infolist() if entry.filename.startswith("files/")}
         texts = [write.value for write in load.model.texts if write.certain and write.value]
         lost = [text for text in texts if f'"{text}"' not in found]
-        lost += [f"file of {it.text}" for it in load.model.files.values() if it.text in texts and len(it.content) not in sizes]
+        lost += [
+            f"file of {it.text}"
+            for it in load.model.files.values()
+            if it.text in texts and len(it.content) not in sizes
+        ]
         require(not lost, f"LOST EVIDENCE: {lost}")
         count("check", "evidence", len(texts))

@@ -66,6 +66,7 @@ pub(super) fn check_writes(command: &c::AppCommand, actor: &Actor, writes: &[Wri
             (_, Some(Value::User(user))) => owns(user.id) && user.role() <= Role::Member,
             (_, Some(Value::Session(session))) => owns(session.user),
             (Key::Channel(id) | Key::ChannelHead(id), _) => owns(id.0),
+            (Key::LastUse(user), _) => owns(user.0),
             (Key::Member(id, user) | Key::Membership(user, id), _) => owns(id.0) && owns(user.0),
             (key, _) => matches!(
                 key,

@@ -91,17 +91,14 @@ pub fn require(view: &dyn View, request: &Approval, approver: UserId) -> Ruled<(
     if is_independent { Ok(()) } else { Err(RefusalCode::ApproverNotIndependent.into()) }
 }
 
-/// Whether one user has demoted or disabled another who was an admin.
+/// Whether an admin was demoted or disabled. Stepping down counts too, because another may have taken over the account.
 fn removes_admin(record: &Audit) -> bool {
     let is_admin = |json: &str| {
         let user: Value = serde_json::from_str(json).unwrap_or_default();
         matches!(user.get("role").and_then(Value::as_str), Some("admin" | "owner"))
             && user.get("disabled") != Some(&json!(true))
     };
-    record.action == "user.update"
-        && ![0, record.target].contains(&record.actor)
-        && is_admin(&record.before)
-        && !is_admin(&record.after)
+    record.action == "user.update" && record.actor != 0 && is_admin(&record.before) && !is_admin(&record.after)
 }
 
 /// Reads one audit log backwards. `page_before` returns the newest records below a number, with their numbers.

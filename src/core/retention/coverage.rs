@@ -10,6 +10,11 @@ use crate::limits::{DAY_MS, RETENTION_NOTICE_DAYS};
 use crate::sites::Read;
 use crate::view::View;
 
+/// The times by which evidence is covered. The one in the ID is right even if the sender's clock was behind.
+const fn times(row: &Preserved) -> [u64; 3] {
+    [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)]
+}
+
 /// The coverage of one conversation.
 pub struct Coverage {
     at_ms: u64,
@@ -60,7 +65,7 @@ impl Coverage {
     #[must_use]
     pub fn is_held(&self, row: &Preserved) -> bool {
         let matches = |(hold, is_whole): &(Arc<Hold>, bool)| {
-            (*is_whole || hold.names(row.author)) && (hold.spans(row.created_ms) || hold.spans(row.written_ms))
+            (*is_whole || hold.names(row.author)) && times(row).into_iter().any(|at_ms| hold.spans(at_ms))
         };
         self.holds.iter().any(matches)
     }
@@ -73,7 +78,11 @@ impl Coverage {
     /// When its preservation period ends; 0 without one.
     #[must_use]
     pub fn preserved_until_ms(&self, row: &Preserved) -> u64 {
-        if self.preserve_ms == 0 { 0 } else { row.created_ms.max(row.written_ms).saturating_add(self.preserve_ms) }
+        if self.preserve_ms == 0 {
+            0
+        } else {
+            times(row).into_iter().fold(0, u64::max).saturating_add(self.preserve_ms)
+        }
     }
 
     /// Whether it must be kept.

@@ -110,6 +110,10 @@ fn expired_before_ms(pass: &Pass<'_>, row: &rows::Channel) -> Result<u64> {
     let default = if row.direct.is_empty() { policy::CHANNELS } else { policy::DIRECT };
     let periods = policy::Chain::of(view, if row.id == 0 { default } else { row.id })?;
     let at_ms = clock::trusted_ms(view, pass.now_ms)?;
+    // What may be covered is imported, and preserved when it expires.
+    if periods.at(at_ms).preserve_days > 0 || !holdfast_core::retention::holds::active(view)?.is_empty() {
+        return Ok(0);
+    }
     Ok(periods.at(at_ms).cutoff_ms(at_ms).max(floor::of(view, ChannelId(row.id))?.before_ms))
 }
 

@@ -11,7 +11,12 @@ pub(super) fn routes() -> Vec<Route> {
         route("GET", "/exports/current", Guest),
         route("DELETE", "/exports/current", Guest),
         route("GET", "/exports/{export}/file", Guest),
-        with_body("POST", "/admin/discovery", Admin, json!({"recipient": "x", "reason": "x", "words": ["x"]})),
+        with_body(
+            "POST",
+            "/admin/discovery",
+            Admin,
+            json!({"recipient": "x", "reason": "x", "words": ["x"], "user_ids": [], "channel_ids": [], "from_ms": 1, "until_ms": 2}),
+        ),
         route("GET", "/admin/erasures", Admin),
         with_body("POST", "/admin/erasures", Admin, json!({"user_id": "77", "delete_messages": false, "reason": "x"})),
         route("GET", "/admin/erasures/{user_id}", Admin),

@@ -16,7 +16,12 @@ pub(super) fn routes() -> Vec<Route> {
         with_body("POST", "/admin/retention/policies/{target}/preview", Admin, update),
         with_body("POST", "/admin/retention/run", Admin, json!({"confirm": false})),
         route("GET", "/admin/holds", Admin),
-        with_body("POST", "/admin/holds", Admin, json!({"name": "x", "reason": "x", "user_ids": []})),
+        with_body(
+            "POST",
+            "/admin/holds",
+            Admin,
+            json!({"name": "x", "reason": "x", "user_ids": [], "channel_ids": [], "from_ms": 1, "until_ms": 2}),
+        ),
         with_body("POST", "/admin/holds/{hold_id}/extension", Admin, scope),
         with_body("POST", "/admin/holds/{hold_id}/release", Admin, json!({"reason": "x"})),
     ]

@@ -9,7 +9,7 @@ use super::*;
 /// Rows that are keyed by a message's number or a log position, derived from others, or about their own node.
 const NOT_COMPARED: &str = "Addition AiUsage Audit Call CallOfAll ChannelHead ChannelMarks ClusterLayout CopiedTo CopyOf Earlier Extras \
     FeedEvent FeedOriginal FeedRow Files Heard LastSent Mailed Pair Pin Reaction Reactions Receipt ReceiptRequest Rollout Rules Saved Sent \
-    SyslogDelivered TailMark ThreadAt Transcript UnreadFrom";
+    NewestQuestion SyslogDelivered TailMark ThreadAt Transcript UnreadFrom";
 /// Rows that hold such a number, or the time at which they were applied.
 const COMPARED_BY_KEY: &str = "BotReach Delivery Factor Feed Following Membership OpenBot OwnFiles PendingPress Press PressResult Question Report Thread";
 

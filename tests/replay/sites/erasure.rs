@@ -81,7 +81,16 @@ fn nothing_returns_from_sites_that_were_cut_off() {
     sites[0].forward_last(channel, 2);
     converge(&mut sites);
     assert!(sites.iter().all(|site| !site.marked_rows().is_empty()));
+    let before = sites[0].messages(channel);
     sites[0].erase(mia);
+    let (seq, forward) = (before.len() as u64, before.last().unwrap());
+    let messages = vec![c::RestoredMessage { seq, id: forward.id, body: forward.body.clone(), content: None }];
+    sites[0].admin(Command::RestoreMessages(c::RestoreMessages {
+        channel,
+        messages,
+        overwrite: true,
+        ..Default::default()
+    }));
     assert_eq!(sites[0].marked_rows(), []);
     pass(&mut sites, 1_000);
     sites[1].leave_traces(mia, channel, 3);

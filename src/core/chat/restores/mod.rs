@@ -178,6 +178,13 @@ fn check_form(command: &RestoreMessages) -> Ruled<()> {
     Ok(())
 }
 
+/// Whether only an erasure can have changed a text: nobody can edit a forward or a notice.
+fn is_redacted(ctx: &Context<'_>, place: (ChannelId, u64)) -> Ruled<bool> {
+    let MessageContent { extras, addition, .. } = MessageContent::read_sent(&ctx.changes, place)?;
+    Ok((addition.is_some() || extras.is_some_and(|row| row.forwarded.is_some()))
+        && ctx.changes.get(&Key::ErasureScan)?.is_some())
+}
+
 fn judge(ctx: &Context<'_>, id: ChannelId, (wanted, overwrite): (&RestoredMessage, bool)) -> Ruled<Verdict> {
     let Some(row) = ctx.changes.row::<rows::Message>(Key::Message(id, wanted.seq))? else {
         return Ok(Verdict::Missing);
@@ -188,7 +195,7 @@ fn judge(ctx: &Context<'_>, id: ChannelId, (wanted, overwrite): (&RestoredMessag
         Verdict::Restore(row)
     } else if row.body == wanted.body {
         Verdict::Unchanged
-    } else if overwrite {
+    } else if overwrite && !is_redacted(ctx, (id, wanted.seq))? {
         Verdict::Restore(row)
     } else {
         Verdict::Kept
