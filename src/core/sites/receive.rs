@@ -264,6 +264,10 @@ fn merge_cell(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &Cell, arrivals: &
         if name.kind() == Kind::SignOut {
             show::end_phones(ledger, name.user)?;
         }
+        // A session that began and ended between two packets leaves no row here.
+        if name.kind() == Kind::Session {
+            crate::security::unused::note_use(ledger.ctx, crate::ids::UserId(name.user))?;
+        }
         if superseded::is_named(name) && has_fourth_rules(ledger.view())? {
             superseded::release(ledger, name, super::bit(ledger.site.number))?;
         }

@@ -57,8 +57,7 @@ pub(super) fn user(ledger: &mut Ledger<'_, '_>, id: u64) -> Ruled<()> {
 /// A session is valid if every current sign-out of its user came before it or spared it.
 pub(super) fn session(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
     let (user, id) = (UserId(name.user), SessionId(name.id));
-    // A session that began and ended between two packets leaves no row here.
-    crate::security::unused::note_use(ledger.ctx, user)?;
+
     let sign_outs = cells::get(ledger.view(), &Name::of_user(Kind::SignOut, user.0))?.versions;
     let valid = visible::<SessionValue>(ledger, name)?.filter(|value| {
         let spares = |value: &[u8]| values::decode::<SignOut>(value).is_some_and(|row| row.spared == id.0);
