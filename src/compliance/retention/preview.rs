@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 
 /// What would expire at this site when a change takes effect, beyond what expires anyway.
 #[derive(Debug, Default, Serialize, ToSchema)]
-pub struct RetentionPreview {
+pub struct PolicyPreview {
     /// Whether it shortens a period, and so needs an approval.
     shorter: bool,
     /// When it would take effect if it were approved now, in Unix milliseconds.
@@ -28,7 +28,7 @@ pub struct RetentionPreview {
     conversations: u64,
 }
 
-impl RetentionPreview {
+impl PolicyPreview {
     /// Reads all messages of the affected conversations.
     ///
     /// # Errors

@@ -13824,6 +13824,36 @@ export interface components {
             /** @description The position to resume from. */
             pos: string;
         };
+        /** @description What would expire at this site when a change takes effect, beyond what expires anyway. */
+        PolicyPreview: {
+            /**
+             * Format: int64
+             * @description The size of those.
+             */
+            bytes: number;
+            /**
+             * Format: int64
+             * @description The conversations that they are in.
+             */
+            conversations: number;
+            /**
+             * Format: int64
+             * @description Their files.
+             */
+            files: number;
+            /**
+             * Format: int64
+             * @description When it would take effect if it were approved now, in Unix milliseconds.
+             */
+            from_ms: number;
+            /**
+             * Format: int64
+             * @description Messages and replies, without deleted ones.
+             */
+            messages: number;
+            /** @description Whether it shortens a period, and so needs an approval. */
+            shorter: boolean;
+        };
         /** @description A poll or a sign-up list. The text of its message is the question. */
         Poll: {
             /** @description Voters are never listed, and the counts appear when it closes. Not for a sign-up list. */
@@ -20504,7 +20534,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["RetentionPreview"];
+                    "application/json": components["schemas"]["PolicyPreview"];
                 };
             };
             "4XX": components["responses"]["Problem"];

@@ -6,7 +6,7 @@ use holdfast_api::extract::{Admin, Auditor, Json, Place};
 use holdfast_api::routes::conversations::retention::{ChannelRetention, RetentionChange};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
-use holdfast_compliance::retention::preview::RetentionPreview;
+use holdfast_compliance::retention::preview::PolicyPreview;
 use holdfast_compliance::retention::{Interruptible, Task, next_task};
 use holdfast_core::chat::senders;
 use holdfast_core::compliance::approvals::has_sole_admin;
@@ -224,15 +224,15 @@ pub(crate) async fn one(
 /// Counts what a change of a policy would remove, and changes nothing.
 #[utoipa::path(post, path = "/admin/retention/policies/{target}/preview", tag = "admin", params(("target" = String, Path)),
     request_body = RetentionUpdate, security(("bearer" = [])),
-    responses((status = 200, body = RetentionPreview), (status = "4XX", body = Problem)))]
+    responses((status = 200, body = PolicyPreview), (status = "4XX", body = Problem)))]
 pub(crate) async fn preview(
     State(app): State<App>,
     _admin: Admin,
     Place(target): Place<String>,
     Json(body): Json<RetentionUpdate>,
-) -> Result<axum::Json<RetentionPreview>, ApiError> {
+) -> Result<axum::Json<PolicyPreview>, ApiError> {
     let change = change(app.node.projection(), &target, body.periods)?;
-    app.look(move |app| Ok(axum::Json(RetentionPreview::of(&Interruptible(app), &change, now_ms())?))).await
+    app.look(move |app| Ok(axum::Json(PolicyPreview::of(&Interruptible(app), &change, now_ms())?))).await
 }
 
 /// What became of a change.
