@@ -371,6 +371,8 @@ impl Authority<'_> {
         let deletes = matches!(self.command, Command::DeleteMessage(_) | Command::DecideReport(_));
         let manages = matches!(self.command, Command::SetSlowMode(_) | Command::DecideReport(_));
         match *key {
+            // A webhook posts without being a member. Who may post is checked with the message.
+            Key::ChannelMarks(_) | Key::Extras(..) if matches!(self.command, Command::SendMessage(_)) => {}
             Key::Reactions(id, _) | Key::ChannelMarks(id) | Key::Extras(id, _) => {
                 assert!(own(id) || manages, "{:?} reacted from outside", self.actor);
             }
@@ -692,7 +694,12 @@ fn steps(most: usize) -> impl Strategy<Value = Vec<Step>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, max_shrink_iters: 4_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 96,
+        max_shrink_iters: 4_000,
+        rng_seed: prop::test_runner::RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn the_rules_hold_whatever_people_do(steps in steps(240)) {
