@@ -43,8 +43,11 @@ def confirm_clock(world: World, delay: float) -> None:
 def scrub(world: World) -> None:
     def is_finished() -> None:
         nodes = world.serving().get("admin/scrub")["nodes"]
-        # A scrub leaves quarantined data to the administrator.
-        require(nodes and all(node["reason"] in (None, "leftovers", "unmerged") for node in nodes), str(nodes))
+        require(nodes, "no node has reported")
+        for node in nodes:
+            # Quarantined data is left to the administrator, and an interrupted upload expires after a day.
+            awaits_upload = node["reason"] == "working" and any(path.endswith("uploads") for path in node["details"])
+            require(node["reason"] in (None, "leftovers", "unmerged") or awaits_upload, str(node))
 
     until("the scrub starts", lambda: world.serving().request("POST", "admin/scrub").json())
     with interrupted(world):
