@@ -396,7 +396,10 @@ impl BackupService {
             true => repository.pin(&backup),
             false => repository.unpin(&backup),
         })
-        .await
+        .await?;
+        let (service, target) = (self.clone(), self.target(target)?);
+        tokio::task::spawn_blocking(move || service.look(&target));
+        Ok(())
     }
 
     /// Stores, reads, lists and removes a small file on a target, and looks at what holds it: whether backups can be made
