@@ -27,10 +27,12 @@ SEEDS ?= 5000
 # The commits of the releases that pairs are upgraded from.
 override RELEASED := $(or $(RELEASED),2293e47 7c467da8)
 
-# A CI run takes one of these turns, by the date of its commit. Five hours each, so that no time of day always gets the same.
-SHARES := 1 2 3 4 5 6
-TURNS := $(SHARES:%=test-share-%) $(RELEASED:%=upgrade-from-%)
-COMMIT_TURN = $(word $(shell echo $$(($$(git log -1 --format=%at 2>/dev/null || date +%s) / 18000 % $(words $(TURNS)) + 1))),$(TURNS))
+# A CI run takes one turn of each list, by the date of its commit. Five hours each, so that no time of day always gets the same.
+THIRDS := 1 2 3
+SHARES := 1 2 3 4 5 6 7 8 9 10 11 12
+INTEGRATION_TURNS := $(THIRDS:%=test-integration-%) test-sdk
+SLOW_TURNS := $(SHARES:%=test-share-%) $(RELEASED:%=upgrade-from-%)
+turn_of = $(word $(shell echo $$(($$(git log -1 --format=%at 2>/dev/null || date +%s) / 18000 % $(words $(1)) + 1))),$(1))
 
 NEXTEST_VERSION := 0.9.143
 NEXTEST := tests/tools/nextest.sh
@@ -45,7 +47,7 @@ PROCEDURE_SEEDS := cluster-join-again:24 pair-join-again:10 cluster-truncate-log
 PROCEDURES := tests/procedures/run.py "$(or $(HOLDFAST),$(DEV_BINARY))" --logs $(TARGET_PATH)/procedures
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
-.PHONY: $(PACKAGE_GROUPS) $(TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
+.PHONY: $(PACKAGE_GROUPS) $(INTEGRATION_TURNS) $(SLOW_TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
 
 ##@ Build and run
 
@@ -140,7 +142,7 @@ test-full: root test-packages ## Run every tier except the release tier
 	@$(STAGES) --keep-going test check-tiers test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
 
 test-ci: root test-packages ## Run the tests that CI adds to the quick tier
-	@$(STAGES) test-sdk test-assistants test-procedures test-integration-short test-turn
+	@$(STAGES) test-scenarios test-turn
 
 test-integration: root test-packages ui nextest ## Run the Rust tests of the integration tier
 	$(NEXTEST) integration
@@ -163,7 +165,7 @@ test-follower: root ui nextest ## Run the API tests against a follower in a clus
 	HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) follower
 
 test-turn: ## Run the share of the rotating tiers that CI runs for this commit
-	@$(STAGES) $(or $(TURN),$(COMMIT_TURN))
+	@$(STAGES) $(or $(TURN),$(call turn_of,$(INTEGRATION_TURNS)) $(call turn_of,$(SLOW_TURNS)))
 
 test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions, disk faults, rebalancing and updates
 	$(NEXTEST) cluster
@@ -314,11 +316,11 @@ test-unprivileged: nextest
 	tests/tools/unprivileged.sh make --no-print-directory test
 
 # With ALREADY_BUILT it starts no Cargo, so it can run beside clippy.
-test-clients:
-	@$(if $(ALREADY_BUILT),HOLDFAST=$(DEV_BINARY)) $(STAGES) test-sdk test-assistants
+test-scenarios:
+	@$(if $(ALREADY_BUILT),HOLDFAST=$(DEV_BINARY)) $(STAGES) test-assistants test-procedures
 
-test-integration-short:
-	HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60 $(MAKE) --no-print-directory test-integration
+$(THIRDS:%=test-integration-%): test-integration-%: root test-packages ui nextest
+	HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60 $(NEXTEST) integration --partition count:$*/$(words $(THIRDS))
 
 $(SHARES:%=test-share-%): test-share-%: root test-packages ui nextest
 	$(NEXTEST) slow --partition count:$*/$(words $(SHARES))

@@ -51,5 +51,7 @@ export default defineConfig({
     include: ["{src,scripts}/**/*.test.{ts,tsx}"],
     setupFiles: ["scripts/seed-random.ts"],
     testTimeout: 60_000,
+    // The default leaves one core idle, which is half of a small machine.
+    maxWorkers: "100%",
   },
 });
