@@ -115,12 +115,17 @@ async fn two_damaged_logs_are_repaired_in_turn(cluster: &mut Cluster) {
 }
 
 async fn what_an_unnoticed_rollback_outvoted_is_merged(cluster: &mut Cluster) {
-    let image = tempfile::tempdir().unwrap();
     cluster.nodes[2].stop().await;
-    cluster.nodes[1].stop().await;
-    copy_directory(cluster.nodes[1].data(), image.path());
-    cluster.nodes[1].restart().await;
-    until_serving(cluster, 0).await;
+    // An election after the copy would be repeated with the same term, and such a tail is quarantined.
+    let image = until("the copy has the current term", async || {
+        let (image, term) = (tempfile::tempdir().unwrap(), cluster.status(1).await?["term"].take());
+        cluster.nodes[1].stop().await;
+        copy_directory(cluster.nodes[1].data(), image.path());
+        cluster.nodes[1].restart().await;
+        until_serving(cluster, 0).await;
+        (cluster.status(1).await?["term"] == term).then_some(image)
+    })
+    .await;
     cluster.owner.say(&cluster.channel, "outvoted").await;
     cluster.nodes.iter_mut().for_each(Server::kill9);
     std::fs::remove_dir_all(cluster.nodes[1].data()).unwrap();

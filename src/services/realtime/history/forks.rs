@@ -8,6 +8,8 @@ use holdfast_core::view::{Direction, View, ViewError, ViewExt as _};
 
 /// How long a fork counts. The length of the other log is unknown, so it cannot end at an index.
 const FORK_KEPT_MS: u64 = 7 * 86_400_000;
+/// How long the record of an exposed pair may follow that of the promotion.
+const EXPOSURE_NOTED_MS: u64 = 10_000;
 /// How many of the newest audit records are read at once. A request waits for it.
 const AUDIT_ROWS_MAX: usize = 20_000;
 
@@ -23,6 +25,8 @@ pub(super) struct Forks {
     exposed_from: Option<u64>,
     /// The last promotion does not rule out that the other node is active too.
     is_unfenced: bool,
+    /// The time of the last promotion.
+    promoted_ms: u64,
     /// A fork, unless the other node returns without a diverged tail.
     suspected: Option<u64>,
     /// The last record of a promotion or a protected pair; before those, the first record about the pair.
@@ -50,10 +54,15 @@ impl Forks {
             }
         }
         self.known.retain(|(_, at_ms)| now_ms < at_ms + FORK_KEPT_MS);
-        // A promotion is audited a moment after its epoch has begun.
-        let unaudited = epoch_first.filter(|first| self.pair_index.is_some_and(|index| index < *first));
+        let unaudited = epoch_first.filter(|first| self.is_unaudited(*first, now_ms));
         let open = self.suspected.into_iter().chain(unaudited).filter(|_| is_pair);
         Ok(self.known.iter().map(|(index, _)| *index).chain(open).min())
+    }
+
+    /// A promotion is audited a moment after its epoch has begun, and the exposure a moment after that.
+    fn is_unaudited(&self, epoch_first: u64, now_ms: u64) -> bool {
+        self.pair_index.is_some_and(|index| index < epoch_first)
+            || self.is_unfenced && self.exposed_from.is_none() && now_ms < self.promoted_ms + EXPOSURE_NOTED_MS
     }
 
     fn note(&mut self, index: u64, row: &rows::Audit, has_witness: bool) {
@@ -70,7 +79,7 @@ impl Forks {
             // A tail may be merged after the pair is protected again, so the suspicion lasts until the next promotion.
             self.suspected = self.suspected.filter(|_| self.exposed_from.is_some());
             self.is_unfenced = is(PairEvent::PromotedByForce) || !has_witness;
-            self.pair_index = Some(index);
+            (self.pair_index, self.promoted_ms) = (Some(index), row.at_ms);
         } else if is(PairEvent::Exposed) {
             self.exposed_from.get_or_insert(named_index(row).unwrap_or(index));
         } else if is(PairEvent::Protected) {
@@ -102,6 +111,17 @@ mod tests {
             forks.note(index, &rows::Audit { action: event.action().to_owned(), ..Default::default() }, has_witness);
         }
         forks.known.first().map(|fork| fork.0).or(forks.suspected)
+    }
+
+    #[test]
+    fn a_forced_promotion_is_suspect_until_the_next_record_about_the_pair() {
+        for next in [Exposed, Protected] {
+            let mut forks = Forks::default();
+            for (index, event, is_open) in [(13, PromotedByForce, true), (14, next, false)] {
+                forks.note(index, &rows::Audit { action: event.action().to_owned(), ..Default::default() }, true);
+                assert_eq!([0, EXPOSURE_NOTED_MS].map(|now_ms| forks.is_unaudited(12, now_ms)), [is_open, false]);
+            }
+        }
     }
 
     #[test]
