@@ -189,6 +189,8 @@ pub const PAIR_SILENT_HEARTBEATS_MIN: u32 = 3;
 pub const SALVAGE_MESSAGES_CACHED: usize = 500_000;
 /// Read marks in one salvaged record: bounds its length.
 pub const SALVAGE_MARKS_MAX: usize = 500;
+/// The evidence in one item of a merge, unless a single row is larger.
+pub const SALVAGE_OFFER_BYTES: usize = 64 * 1_024;
 
 // ---- people ----
 

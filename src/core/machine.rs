@@ -100,6 +100,10 @@ impl Machine {
         if let Some(site) = &site {
             ctx.id = sites::entry_id(before, site, ctx.id, ctx.actor, command)?;
         }
+        if matches!(command, Command::Retention(_)) {
+            // A purge removes the client IDs that this cache is derived from.
+            self.arrived.forget();
+        }
         let reply = self.rule(ctx, command)?;
         crate::erasure::guard(ctx, command)?;
         crate::security::observe(ctx)?;

@@ -177,8 +177,8 @@ pub(crate) fn plan_merge(place: &Place, state: &Projection, pieces: &[Tail]) -> 
         write_private(&dir.join("records.txt"), indexes.concat().as_bytes()).map_err(failed)?;
     }
     // The first piece gets all items, and last: after a crash it is planned again with the others.
-    later.iter().try_for_each(|piece| piece.write_items(&[])).map_err(failed)?;
-    first.write_items(&plan.items).map_err(failed)
+    later.iter().try_for_each(Tail::write_no_items).map_err(failed)?;
+    first.write_items(&plan, state).map_err(failed)
 }
 
 #[cfg(test)]
@@ -200,7 +200,7 @@ mod tests {
         let [earlier, _later] = [10, 11].map(|fork| {
             let tail = quarantine::new_tail(dir.path(), (fork, LogPosition { index: 20, ..LogPosition::default() }));
             create_private_dir(&tail.dir).unwrap();
-            std::fs::write(tail.archive(), "").and_then(|()| tail.write_items(&[])).unwrap();
+            std::fs::write(tail.archive(), "").and_then(|()| tail.write_no_items()).unwrap();
             tail
         });
         withdraw_tails_after(&place, 10).unwrap();

@@ -2,13 +2,14 @@
 //! `items.bin` what of it has to be proposed to the active again, `done.json` says that this has happened.
 
 use std::fs;
-use std::io::{self, BufRead as _, BufReader, Read as _};
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use holdfast_base::ops::durable_file::write_private;
+use holdfast_base::ops::durable_file::{write_private, write_private_with};
 use holdfast_core::entry::Entry;
-use holdfast_core::merge::Item;
+use holdfast_core::merge::{Item, Merge};
+use holdfast_core::view::View;
 use holdfast_store::oplog::{self, LogError, LogPosition};
 
 use crate::limits;
@@ -153,14 +154,24 @@ impl Tail {
         records.into_iter().flatten().chain(error)
     }
 
-    /// Keeps what has to be proposed again.
-    pub(super) fn write_items(&self, items: &[Item]) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        for item in items.iter().map(Item::encode) {
-            prost::encode_length_delimiter(item.len(), &mut bytes).map_err(io::Error::other)?;
-            bytes.extend(item);
-        }
-        write_private(&self.items_path(), &bytes)
+    /// Stores the items of a merge that was planned on the state `fork`.
+    pub(super) fn write_items(&self, merge: &Merge, fork: &dyn View) -> io::Result<()> {
+        write_private_with(&self.items_path(), |file| {
+            let mut file = io::BufWriter::new(file);
+            let mut append = |item: &Item| -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+                let (bytes, mut length) = (item.encode(), Vec::new());
+                prost::encode_length_delimiter(bytes.len(), &mut length)?;
+                Ok(file.write_all(&[length, bytes].concat())?)
+            };
+            merge.items.iter().try_for_each(&mut append).map_err(io::Error::other)?;
+            merge.offers.for_each(fork, |item| append(&item)).map_err(io::Error::other)?;
+            file.flush()
+        })
+    }
+
+    /// Records that it has no items of its own.
+    pub(super) fn write_no_items(&self) -> io::Result<()> {
+        write_private(&self.items_path(), &[])
     }
 
     /// What has to be proposed again, read bit by bit.

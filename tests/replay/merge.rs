@@ -92,7 +92,14 @@ impl Side {
 
     /// The merge of all but the first `base` records.
     fn plan(&self, fork: &dyn View, base: usize) -> Merge {
-        merge::plan(fork, self.log[base - 1].index + 1, &self.log[base..]).unwrap()
+        let mut plan = merge::plan(fork, self.log[base - 1].index + 1, &self.log[base..]).unwrap();
+        plan.offers
+            .for_each::<holdfast::core::view::ViewError>(fork, |item| {
+                plan.items.push(item);
+                Ok(())
+            })
+            .unwrap();
+        plan
     }
 
     /// Every text is another one, and no client of one side has the client ids of the other: what is there twice

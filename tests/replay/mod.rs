@@ -15,6 +15,7 @@ mod forwarding;
 mod history;
 mod indexes;
 mod levels;
+mod live;
 mod marks;
 mod merge;
 mod naive;

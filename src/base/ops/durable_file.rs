@@ -30,6 +30,11 @@ pub fn sync_dir(dir: &Path) -> io::Result<()> {
 ///
 /// Two processes must not write the same path at once; callers hold the data directory's lock or a lock of their own.
 pub fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    write_private_with(path, |file| file.write_all(bytes))
+}
+
+/// As [`write_private`], for content that is produced in pieces.
+pub fn write_private_with(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let parent = parent_of(path)?;
     let mut temporary_name = path.file_name().unwrap_or_default().to_os_string();
     temporary_name.push(".tmp");
@@ -40,7 +45,7 @@ pub fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
         _ => {}
     }
     let mut file = create_private_file(&temporary)?;
-    file.write_all(bytes)?;
+    write(&mut file)?;
     file.sync_all()?;
     fs::rename(&temporary, path)?;
     sync_dir(parent)

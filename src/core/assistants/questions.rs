@@ -109,10 +109,7 @@ fn open_thread(ctx: &mut Context<'_>, question: &Question) -> Ruled<ChannelId> {
     if let Some(thread) = threads::of_message(&ctx.changes, place)? {
         return Ok(thread.id);
     }
-    let entry = std::mem::replace(&mut ctx.id, question.id);
-    let thread = threads::create(ctx, place, question.id);
-    ctx.id = entry;
-    thread
+    threads::create(ctx, place, question.id, question.id)
 }
 
 /// The question that a message asks. Its `reply_stream` is 0 if the reply needs a new thread.

@@ -17,6 +17,9 @@ use crate::{rows, sites};
 /// # Errors
 /// A failing state.
 pub fn admit(view: &impl View, arrived: &mut Arrived, item: Item) -> Result<Salvage, ViewError> {
+    if !item.hints.offers.is_empty() {
+        return super::offers::admit(view, item.salvage, &item.hints.offers);
+    }
     let mut admission = Admission { view, arrived, item: item.salvage };
     if let Some(variant) = &item.hints.variant
         && let Ok(Envelope { actor: Some(actor), command: Some(mut command) }) = Envelope::read(&variant.envelope)
@@ -43,7 +46,7 @@ fn holds(check: Ruled<bool>) -> Result<bool, ViewError> {
     }
 }
 
-fn alias(view: &impl View, channel: u64) -> Result<u64, ViewError> {
+pub(super) fn alias(view: &dyn View, channel: u64) -> Result<u64, ViewError> {
     Ok(view.row::<rows::Reference>(Key::ChannelAlias(ChannelId(channel)))?.map_or(channel, |alias| alias.id))
 }
 

@@ -272,6 +272,10 @@ pub(super) struct Change<'a> {
 
 fn edit(ctx: &mut Context<'_>, id: ChannelId, work: (&Salvage, &Envelope), change: Change<'_>) -> Ruled<Reply> {
     let key = Key::Message(id, change.seq);
+    // A message that has expired needs no deletion.
+    if change.body.is_none() && ctx.changes.get(&key)?.is_none() && crate::retention::state(&ctx.changes)?.is_some() {
+        return Ok(Reply::Done);
+    }
     let row = ctx.changes.row::<rows::Message>(key)?.ok_or(RefusalCode::MessageNotFound)?;
     let same = match change.body {
         Some(body) => row.deleted_ms == 0 && row.body == body,

@@ -9,18 +9,23 @@
 mod admit;
 mod arrived;
 mod conflict;
+mod described;
 mod gap;
 mod late;
+mod offers;
 mod overlay;
 mod plan;
+mod revive;
 mod variant;
 
 pub use admit::admit;
 pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};
+pub(crate) use described::conflicting_version;
 pub use gap::AMBIGUOUS;
 pub(crate) use late::free_name;
+pub use offers::Offers;
 pub use plan::{Dropped, Merge, Plan, plan, salvage};
 pub use variant::{Hints, Item, Record, is_placeholder, placeholder};
 
@@ -86,6 +91,7 @@ pub(crate) fn apply(machine: &mut Machine, ctx: &mut Context<'_>, item: &Salvage
     if item.ordinal > done + 1 {
         return Err(RefusalCode::SalvageGap.into());
     }
+    envelope.command.iter().try_for_each(|command| revive::thread_for(ctx, item, command))?;
     let reply = attempt(machine, ctx, (item, &envelope))?;
     let first_ms = mark.map_or(ctx.now_ms, |mark| mark.first_ms);
     let mark = rows::TailMark { tail: Some(tail), ordinal: item.ordinal, first_ms, last_ms: ctx.now_ms };

@@ -10,8 +10,8 @@ use bytes::Bytes;
 
 use super::gap::{AMBIGUOUS, Gap};
 use super::overlay::Overlay;
-use super::variant::{Item, Record, Variant, fingerprint, is_placeholder, subject};
-use super::{Arrived, admit, encoded, inner, password_mark};
+use super::variant::{Item, Record, Variant, fingerprint, is_placeholder, no_change, subject};
+use super::{Arrived, Offers, admit, encoded, inner, password_mark};
 use crate::assistants::commands::Action;
 use crate::chat::planned::scheduled;
 use crate::chat::{Reply, Sent, copies};
@@ -46,6 +46,8 @@ pub struct Merge {
     pub items: Vec<Item>,
     /// The records that have no command of their own in it.
     pub dropped: Vec<Dropped>,
+    /// Further steps, if the tail has placed a hold or lengthened a preservation period.
+    pub offers: Offers,
 }
 
 /// A record that nothing is proposed for.
@@ -102,7 +104,7 @@ pub fn plan(view: &dyn View, fork: u64, tail: &[Entry]) -> Result<Merge, ApplyEr
 /// As [`plan`].
 pub fn salvage(view: &dyn View, tail: &[Entry]) -> Result<Plan, ApplyError> {
     let (Some(first), Some(last)) = (tail.first(), tail.last()) else { return Ok(Plan::default()) };
-    let Merge { items, dropped } = plan(view, first.index, tail)?;
+    let Merge { items, dropped, .. } = plan(view, first.index, tail)?;
     let tail = Some(TailId { node: last.origin.node.into(), epoch: last.epoch, fork: first.index });
     let items = items.into_iter().map(|item| item.salvage).filter(|item| !is_placeholder(item));
     Ok(Plan { tail, items: items.zip(1..).map(|(item, ordinal)| Salvage { tail, ordinal, ..item }).collect(), dropped })
@@ -177,7 +179,15 @@ impl<'a> Reading<'a> {
             self.entry(&entry, &applied)?;
         }
         self.end.commit(&self.unexpired);
-        Ok(self.finish(term(last, u64::MAX))?)
+        // Node 0, so that no record has the same ID.
+        let header = Salvage {
+            tail: Some(term(last, u64::MAX - 1)),
+            hlc: last.hlc.0,
+            envelope: no_change(),
+            ..Salvage::default()
+        };
+        let offers = Offers::find([self.fork, &self.end], header)?;
+        Ok(Merge { offers, ..self.finish(term(last, u64::MAX))? })
     }
 
     /// A command from an earlier tail names its message by that tail's `seq`. Gives it the one in this log.

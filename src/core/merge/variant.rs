@@ -28,6 +28,8 @@ pub struct Hints {
     /// The item's record, if it follows a gap in its log. No fork is proven then: the active may have the same record.
     #[prost(message, optional, tag = "101")]
     pub after_gap: Option<Record>,
+    #[prost(message, repeated, tag = "102")]
+    pub(super) offers: Vec<super::offers::Offer>,
 }
 
 /// Identifies a record of a log.
@@ -80,7 +82,9 @@ impl Item {
     #[must_use]
     pub fn depends_on_earlier(&self) -> bool {
         let command = || super::inner(&self.salvage).and_then(|envelope| envelope.command);
-        self.hints.variant.is_some() || matches!(command(), Some(Command::SetPassword(_)))
+        self.hints.variant.is_some()
+            || !self.hints.offers.is_empty()
+            || matches!(command(), Some(Command::SetPassword(_)))
     }
 }
 

@@ -32,7 +32,7 @@ impl ExpiryPause {
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Clock => {
-                "Expiry is paused because the date could not be verified. If it is right, run `holdfast retention run --confirm`."
+                "Expiry is paused because the date could not be verified. If it is right, and the data is not from an older copy, run `holdfast retention run --confirm`."
             }
             Self::Restore => {
                 "Expiry is paused after a restore or a forced takeover. Check the policies and holds, then run `holdfast retention run --confirm`."

@@ -56,21 +56,21 @@ pub enum Action {
     Reinstate(Manifest),
     /// Store what a diverged tail had preserved.
     #[prost(message, tag = "13")]
-    Preserve(Box<Evidence>),
+    Preserve(Evidence),
     /// Note that every copy of a preserved file has been lost.
     #[prost(message, tag = "14")]
     WriteOff(crate::command::FilePlace),
 }
 
-/// A preserved row.
+/// Some preserved rows.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Evidence {
-    /// Its channel.
+    /// Their channel.
     #[prost(fixed64, tag = "1")]
     pub channel: u64,
-    /// The row.
-    #[prost(message, required, tag = "2")]
-    pub row: Preserved,
+    /// The rows.
+    #[prost(message, repeated, tag = "2")]
+    pub rows: Vec<Preserved>,
 }
 
 /// New periods for a target.

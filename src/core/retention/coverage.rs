@@ -16,6 +16,7 @@ const fn times(row: &Preserved) -> [u64; 3] {
 }
 
 /// The coverage of one conversation.
+#[derive(Clone, Debug, PartialEq)]
 pub struct Coverage {
     at_ms: u64,
     preserve_ms: u64,
@@ -73,6 +74,18 @@ impl Coverage {
     /// Whether a hold covers anything of a person here, at any time.
     pub(crate) fn may_hold(&self, user: UserId) -> bool {
         self.holds.iter().any(|(hold, is_whole)| *is_whole || hold.names(user.0))
+    }
+
+    /// Whether a message of this sender may be covered.
+    pub(crate) fn may_cover(&self, sender: u64) -> bool {
+        self.preserve_ms > 0 || self.may_hold(UserId(sender))
+    }
+
+    /// Whether it may cover something that another does not.
+    pub(crate) fn exceeds(&self, other: &Self) -> bool {
+        let applies = |(hold, is_whole): &&(Arc<Hold>, bool)| *is_whole || !hold.users.is_empty();
+        self.preserve_ms > other.preserve_ms
+            || self.holds.iter().filter(applies).any(|hold| !other.holds.contains(hold))
     }
 
     /// When its preservation period ends; 0 without one.

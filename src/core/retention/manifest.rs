@@ -1,4 +1,4 @@
-//! The holds, policies, erasures and floors in force. A backup repository has the newest list, so that an older backup brings nothing back and
+//! The duties, holds, policies, erasures and floors in force. A backup repository has the newest list, so that an older backup brings nothing back and
 //! forgets no hold.
 
 use std::collections::BTreeSet;
@@ -20,7 +20,9 @@ use crate::sites::{self, Read};
 use crate::view::View;
 
 /// One key of each listed kind. What preserves comes before what removes.
-const KINDS: [Key; 6] = [
+const KINDS: [Key; 8] = [
+    Key::Duty(UserId(0)),
+    Key::Separation,
     Key::Hold(0),
     Key::HoldNote(0),
     Key::HeldMember(ChannelId(0), UserId(0)),

@@ -14,7 +14,7 @@ pub mod row;
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) mod samples;
 pub mod scan;
-mod sweep;
+pub(crate) mod sweep;
 
 use crate::chat::{Context, Reply, Ruled};
 use crate::command::{Command, PairEvent};
@@ -81,6 +81,7 @@ fn matters(write: &Write) -> bool {
         (Key::Message(..), None, Some(Value::Message(row))) => row.late_ms > 0 || row.is_imported(),
         (Key::Message(..) | Key::Tally(..) | Key::Reactions(..), before, _) => before.is_some(),
         (_, _, Some(Value::Audit(row))) => row.action == PairEvent::PromotedByForce.action(),
+        (Key::Conflict(_), ..) => true,
         (Key::Member(..), before, after) => before.is_some() != after.is_some(),
         (key, before, after) => (is_rule(key) || key == Key::LastRestore) && before != after,
     }

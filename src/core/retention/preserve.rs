@@ -8,7 +8,7 @@ use prost::Message as _;
 use super::commands::Evidence;
 use super::coverage::Coverage;
 use super::row::{Preserved, PreservedKind, Removal};
-use super::{clock, floor, holds, note_removal, update_state};
+use super::{clock, floor, holds, note_removal, scan, update_state};
 use crate::chat::{Context, Ruled, files, polls, reactions};
 use crate::command::FilePlace;
 use crate::ids::{ChannelId, ID_EPOCH_MS, UserId, first_id_at};
@@ -56,6 +56,11 @@ impl Preserved {
         Self { kind, message, author, written_ms, choices, body: self.body.clone(), ..Self::default() }
     }
 
+    fn without_content(&self) -> Self {
+        let Self { message, root, author, created_ms, removal, removed_by, .. } = *self;
+        Self { message, root, author, created_ms, removal, removed_by, ..Self::default() }
+    }
+
     /// Whether it has all the content of another.
     pub(crate) fn includes(&self, other: &Self) -> bool {
         self.text() == other.text()
@@ -98,6 +103,9 @@ pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write],
     // The changed messages by ID: their channel, their place, and a row without content.
     let mut changed = BTreeMap::new();
     for write in writes {
+        if let Some(Value::Conflict(row)) = write.before.as_ref().or(write.after.as_ref()) {
+            found.extend(crate::merge::conflicting_version(before, row)?);
+        }
         let (Key::Message(stream, seq) | Key::Tally(stream, seq) | Key::Reactions(stream, seq)) = write.key else {
             continue;
         };
@@ -115,9 +123,7 @@ pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write],
         let removed_by = if actor == 0 { sites::evidence::last_writer(view, stream, old.id)? } else { actor };
         let version = sites::evidence::version(before, (stream, seq), &old)?;
         let version = Preserved { removal: removal.into(), removed_by, ..version };
-        let Preserved { message, root, author, created_ms, removal, .. } = version;
-        let about = Preserved { message, root, author, created_ms, removal, removed_by, ..Preserved::default() };
-        changed.insert(old.id, (channel, (stream, seq), about));
+        changed.insert(old.id, (channel, (stream, seq), version.without_content()));
         if new.deleted_ms > 0 || old != new && !sites::evidence::version(view, (stream, seq), &new)?.includes(&version)
         {
             found.push((channel, version));
@@ -161,6 +167,22 @@ fn memberships(ctx: &mut Context<'_>, writes: &[Write], actor: u64) -> Read<Vec<
     Ok(found)
 }
 
+/// All that the removal of a message would preserve.
+pub(crate) fn evidence_in(view: &dyn View, place: Place, row: &Message) -> Read<Vec<Preserved>> {
+    if row.deleted_ms > 0 {
+        return Ok(Vec::new());
+    }
+    let (version, id) = (sites::evidence::version(view, place, row)?, row.id);
+    let [first, last] = [0, u64::MAX]
+        .map(|at| [Key::Earlier(id, at), Key::Vote(id, UserId(at)), Key::Press(id, at), Key::Reactor(id, UserId(at))]);
+    let (about, mut found) = (version.without_content(), vec![version]);
+    for part in first.into_iter().zip(last).flat_map(|(first, last)| scan::values(view, first..=last)) {
+        let (key, value) = part?;
+        found.extend(lost_part(view, &Write { key, before: Some(value), after: None }, place, about.clone())?);
+    }
+    Ok(found)
+}
+
 /// The evidence in a changed row that belongs to a message.
 fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -> Read<Option<Preserved>> {
     let part = |kind: PreservedKind, UserId(author), written_ms, body| Preserved {
@@ -196,9 +218,10 @@ fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -
 }
 
 /// Stores evidence from a diverged tail. Its files come with the tail's other files.
-pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, row }: &Evidence) -> Ruled<()> {
+pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, rows }: &Evidence) -> Ruled<()> {
     let alias = ctx.changes.row::<Reference>(Key::ChannelAlias(ChannelId(*channel)))?;
-    store(ctx, ChannelId(alias.map_or(*channel, |alias| alias.id)), row.clone(), &|_| Ok(true))
+    let channel = ChannelId(alias.map_or(*channel, |alias| alias.id));
+    rows.iter().try_for_each(|row| store(ctx, channel, row.clone(), &|_| Ok(true)))
 }
 
 /// Keeps the name and hash of a lost file, and gives up the reference to its content.

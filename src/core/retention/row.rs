@@ -189,7 +189,7 @@ pub struct Trimmed {
     /// The highest ID of a root whose thread was removed.
     #[prost(fixed64, tag = "2")]
     pub root: u64,
-    /// The highest `seq` in those threads. If another site revives one, it continues above.
+    /// The highest `seq` in those threads. If a late reply revives one, it continues above.
     #[prost(uint64, tag = "3")]
     pub reply_seq: u64,
 }

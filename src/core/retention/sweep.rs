@@ -4,15 +4,14 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
-use super::coverage::Coverage;
 use super::purge::{delete_if_present, readers, remove_stub, require_settings};
-use super::row::{Preserved, Trimmed};
+use super::row::Trimmed;
 use super::{floor, note_removal, scan};
 use crate::chat::{Context, Ruled, head, marks, reports, threads};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::rows::{self, ConflictKind, ConflictState, Message, Value};
-use crate::sites::{self, Read, eviction, expiry};
+use crate::sites::{Read, eviction, expiry};
 use crate::view::{View, ViewExt};
 
 /// One key of each kind that refers to messages without an index from the message.
@@ -48,7 +47,7 @@ pub(super) fn is_due(view: &dyn View, key: Key, value: &Value) -> Ruled<bool> {
     Ok(match (key, value) {
         (_, Value::SiteCell(row)) => expiry::is_removable(view, row)?,
         (Key::Draft(_, stream), _) => eviction::has_started(view, floor::channel_of(view, stream)?.0)?,
-        (_, Value::Conflict(row)) => has_expired_text(view, row)?,
+        (_, Value::Conflict(row)) => has_removed_text(view, row)?,
         (Key::ThreadAt(..), Value::Reference(thread)) => {
             let thread = ChannelId(thread.id);
             stub_of(view, key, value)?.is_some() && floor::first_seq(view, thread)? > head(view, thread)?.last_seq
@@ -57,17 +56,24 @@ pub(super) fn is_due(view: &dyn View, key: Key, value: &Value) -> Ruled<bool> {
     })
 }
 
-/// Whether a pair's conflict has a text of a purged message, and no hold or period covers it.
-fn has_expired_text(view: &dyn View, row: &rows::Conflict) -> Read<bool> {
+/// Whether a pair's conflict has a text of a purged message or, once it is decided, of a deleted one.
+fn has_removed_text(view: &dyn View, row: &rows::Conflict) -> Read<bool> {
     let stream = ChannelId(row.channel);
     if row.kind() != ConflictKind::Message || row.seq == 0 || row.other.is_empty() && row.command.is_empty() {
         return Ok(false);
     }
-    let is_purged = floor::is_purged(view, (stream, row.seq))?
-        || view.get(&Key::ChannelHead(stream))?.is_none() && row.state() != ConflictState::Open;
-    let text =
-        Preserved { author: row.actor, created_ms: row.changed_ms, written_ms: row.changed_ms, ..Preserved::default() };
-    Ok(is_purged && !Coverage::recent(view, floor::channel_of(view, stream)?, u64::MAX)?.covers(&text))
+    let is_deleted = view.row::<Message>(Key::Message(stream, row.seq))?.is_none_or(|message| message.deleted_ms > 0);
+    Ok(floor::is_purged(view, (stream, row.seq))? || is_deleted && row.state() != ConflictState::Open)
+}
+
+/// Clears those texts before a scrub, because no purge follows a deletion.
+pub(crate) fn clear_conflicts(ctx: &mut Context<'_>) -> Ruled<()> {
+    let mut due = Vec::new();
+    for found in scan::values(&ctx.changes, scan::kind_of(Key::Conflict(0))) {
+        let (key, value) = found?;
+        due.extend(is_due(&ctx.changes, key, &value)?.then_some((key, value)));
+    }
+    due.iter().try_for_each(|(key, value)| apply(ctx, *key, value))
 }
 
 pub(super) fn run(ctx: &mut Context<'_>, keys: &[Key]) -> Ruled<()> {
@@ -133,10 +139,8 @@ fn remove_thread(ctx: &mut Context<'_>, (channel, seq): (ChannelId, u64), root: 
         threads::unfollow(ctx, thread, user)?;
     }
     ctx.events.truncate(events);
-    if sites::own(&ctx.changes)?.is_some() {
-        let reply_seq = trimmed.reply_seq.max(head(&ctx.changes, thread)?.last_seq);
-        ctx.changes.put(Key::Trimmed(channel), Trimmed { root: trimmed.root.max(root), reply_seq, ..trimmed })?;
-    }
+    let reply_seq = trimmed.reply_seq.max(head(&ctx.changes, thread)?.last_seq);
+    ctx.changes.put(Key::Trimmed(channel), Trimmed { root: trimmed.root.max(root), reply_seq, ..trimmed })?;
     let own = [Key::Thread, Key::ChannelHead, Key::ChannelMarks, Key::Trimmed].map(|key| key(thread));
     for key in own.into_iter().chain([Key::SiteScope(thread.0), Key::ThreadAt(channel, seq)]) {
         delete_if_present(ctx, key)?;

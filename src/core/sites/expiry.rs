@@ -117,16 +117,25 @@ pub(crate) fn index_stub(ctx: &mut Context<'_>, (stream, seq): Place, id: u64) -
     ctx.changes.put(Key::StrayMessage(stream, id), Reference { id: seq })
 }
 
-/// Appends a stub for the expired root of a live reply, and returns its `seq`.
-pub(super) fn append_stub(ledger: &mut Ledger<'_, '_>, channel: ChannelId, id: u64) -> Ruled<u64> {
-    let (old, now_ms) = (head(ledger.view(), channel)?, ledger.ctx.now_ms);
-    let (seq, created_ms) = (old.last_seq + 1, unix_ms(id));
-    let stub =
-        rows::Message { id, created_ms, edits: 1, deleted_ms: now_ms, received_ms: now_ms, ..Default::default() };
-    ledger.ctx.changes.put(Key::ChannelHead(channel), rows::ChannelHead { last_seq: seq, ..*old })?;
-    ledger.ctx.changes.put(Key::Message(channel, seq), stub)?;
-    index_stub(ledger.ctx, (channel, seq), id)?;
-    channels::announce(ledger.ctx, channel)?;
+/// Stores a stub with the ID and times of `row`, for the expired root of a live reply.
+pub(crate) fn put_stub(ctx: &mut Context<'_>, (channel, seq): Place, row: rows::Message) -> Read<()> {
+    if own(&ctx.changes)?.is_some() {
+        index_stub(ctx, (channel, seq), row.id)?;
+    }
+    ctx.changes.put(Key::Message(channel, seq), rows::Message { edits: 1, deleted_ms: ctx.now_ms, ..row })
+}
+
+/// Appends such a stub, and returns its `seq`.
+pub(crate) fn append_stub(ctx: &mut Context<'_>, channel: ChannelId, id: u64) -> Ruled<u64> {
+    let old = head(&ctx.changes, channel)?;
+    let seq = old.last_seq + 1;
+    ctx.changes.put(Key::ChannelHead(channel), rows::ChannelHead { last_seq: seq, ..*old })?;
+    put_stub(
+        ctx,
+        (channel, seq),
+        rows::Message { id, created_ms: unix_ms(id), received_ms: ctx.now_ms, ..Default::default() },
+    )?;
+    channels::announce(ctx, channel)?;
     Ok(seq)
 }
 

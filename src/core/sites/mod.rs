@@ -18,7 +18,7 @@ mod fields;
 pub mod files;
 pub(crate) mod groups;
 mod ids;
-mod index;
+pub(crate) mod index;
 pub mod journal;
 mod ledger;
 pub mod local;

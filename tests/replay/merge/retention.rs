@@ -1,60 +1,198 @@
 //! Retention in a diverged tail.
 
-use holdfast::core::command::{CreateChannel, RULES, RaiseRules};
+use std::cell::RefCell;
+
+use holdfast::core::command::{CreateChannel, Decision, OpenThread, RULES, RaiseRules, ResolveConflict};
 use holdfast::core::compliance::commands::{Action as Approval, ApprovalRequest};
 use holdfast::core::compliance::terms::Terms;
 use holdfast::core::limits::DAY_MS;
-use holdfast::core::retention::commands::{Action, Expire, ExpiredMessage, HoldOrder, PolicyChange, RaiseFloor};
-use holdfast::core::retention::row::{Floor, Hold, HoldNote, RetentionPeriods};
-use holdfast::core::retention::{holds, scan};
+use holdfast::core::retention::commands::{Action, HoldOrder, PolicyChange};
+use holdfast::core::retention::row::{Hold, HoldNote, RetentionPeriods};
+use holdfast::core::retention::{holds, jobs, scan};
+use holdfast::core::scrub;
+use holdfast::core::view::ViewError;
 
 use super::*;
+use crate::replay::live::live;
 
-fn order(side: &mut Side, actor: Actor, command: impl Into<Command>) -> u64 {
-    side.order(&Envelope { actor: Some(actor), command: Some(command.into()) }).outcome.unwrap();
-    side.log.last().unwrap().id()
+impl Side {
+    /// With a channel whose messages expire after five days.
+    fn with_policy() -> (Self, u64) {
+        let mut side = Self::founded();
+        side.run_as(Actor::system(), Command::RaiseRules(RaiseRules { rules: RULES }));
+        let target = side.by_founder(Command::CreateChannel(CreateChannel {
+            kind: 2,
+            name: "hall".into(),
+            ..Default::default()
+        }));
+        let periods = Some(RetentionPeriods { delete_after_days: 5, preserve_days: 0 });
+        let terms = Terms::Retention(PolicyChange { target, periods });
+        let request = ApprovalRequest { subject: terms.subject().into(), reason: "x".into(), terms: Some(terms) };
+        let id = side.run_as(Actor::operator(), Approval::Request(request));
+        side.by_founder(Approval::Approve(id).into());
+        (side, target)
+    }
+
+    fn run_as(&mut self, actor: Actor, command: impl Into<Command>) -> u64 {
+        self.order(&Envelope { actor: Some(actor), command: Some(command.into()) }).outcome.unwrap();
+        self.log.last().unwrap().id()
+    }
+
+    fn split(&self) -> Self {
+        let mut tail = self.fork(2);
+        tail.run_as(Actor::system(), Command::RaiseRules(RaiseRules { rules: RULES }));
+        tail
+    }
+
+    fn place_hold(&mut self, channel: u64) {
+        let (scope, note) = (
+            Hold { channels: vec![channel], ..Hold::default() },
+            HoldNote { name: "12".into(), ..HoldNote::default() },
+        );
+        self.by_founder(Action::Hold(HoldOrder { id: 0, scope, note }).into());
+    }
+
+    /// An empty text deletes the message.
+    fn change(&mut self, (channel, seq): (u64, u64), body: &str) {
+        let version = State::of(&self.node).messages[&channel][&seq].edits + 1;
+        self.by_founder(match body {
+            "" => Command::DeleteMessage(DeleteMessage { channel, seq, version }),
+            _ => Command::EditMessage(EditMessage { channel, seq, version, body: body.into(), calls: None }),
+        });
+    }
+
+    fn expire_after(&mut self, days: u64) {
+        self.node.now_ms += days * DAY_MS;
+        self.by_founder(Action::Run(true).into());
+        let cell = RefCell::new(self);
+        jobs::run(&live(&cell, |side| &side.node), &mut |action| {
+            cell.borrow_mut().run_as(Actor::system(), action);
+            Ok(())
+        })
+        .unwrap();
+    }
+
+    /// The texts of a channel and its threads, sorted.
+    fn shown(&self, channel: u64) -> Vec<String> {
+        let mut texts = Vec::new();
+        scan::messages::<ViewError>(&self.node.view, ChannelId(channel), |_, row| {
+            texts.extend((row.deleted_ms == 0).then(|| row.body.clone()));
+            Ok(())
+        })
+        .unwrap();
+        texts.sort();
+        texts
+    }
+
+    fn preserved(&self) -> Vec<String> {
+        let texts = scan::preserved(&self.node.view).map(|found| found.unwrap().1.body.clone());
+        Vec::from_iter(BTreeSet::from_iter(texts))
+    }
 }
 
 #[test]
 fn the_hold_and_the_evidence_of_a_tail_are_kept_and_its_purge_is_dropped() {
-    let mut active = Side::founded();
-    order(&mut active, Actor::system(), Command::RaiseRules(RaiseRules { rules: RULES }));
-    let channel =
-        active.by_founder(Command::CreateChannel(CreateChannel { kind: 2, name: "hall".into(), ..Default::default() }));
+    let (mut active, channel) = Side::with_policy();
     active.say(channel, "shared");
-    let (base, fork) = (active.log.len(), active.node.view.clone());
-    let mut tail = active.fork(2);
-    order(&mut tail, Actor::system(), Command::RaiseRules(RaiseRules { rules: RULES }));
-    let (scope, note) =
-        (Hold { channels: vec![channel], ..Hold::default() }, HoldNote { name: "12".into(), ..HoldNote::default() });
-    tail.by_founder(Action::Hold(HoldOrder { id: 0, scope, note }).into());
-    for (version, body) in [(1, "second"), (2, "third")] {
-        tail.by_founder(Command::EditMessage(EditMessage { channel, seq: 1, version, body: body.into(), calls: None }));
-    }
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.place_hold(channel);
+    tail.change((channel, 1), "second");
+    tail.change((channel, 1), "third");
     tail.say(channel, "taken back");
-    tail.by_founder(Command::DeleteMessage(DeleteMessage { channel, seq: 2, version: 1 }));
+    tail.change((channel, 2), "");
     tail.say(channel, "only there");
-
-    let periods = Some(RetentionPeriods { delete_after_days: 1, preserve_days: 0 });
-    let terms = Terms::Retention(PolicyChange { target: channel, periods });
-    let request = ApprovalRequest { subject: terms.subject().into(), reason: "x".into(), terms: Some(terms) };
-    let id = order(&mut tail, Actor::operator(), Approval::Request(request));
-    tail.by_founder(Approval::Approve(id).into());
-    tail.node.now_ms += 8 * DAY_MS;
-    tail.by_founder(Action::Run(true).into());
-    let floor = Floor { marks: [(0, id)].into(), before_ms: tail.node.now_ms - DAY_MS };
-    order(&mut tail, Actor::system(), Action::RaiseFloor(RaiseFloor { channel, floor }));
-    let rows = |side: &Side| State::of(&side.node).messages[&channel].clone();
-    let messages =
-        rows(&tail).iter().map(|(seq, row)| ExpiredMessage { stream: channel, seq: *seq, id: row.id }).collect();
-    order(&mut tail, Actor::system(), Action::Expire(Expire { messages }));
-    assert!(rows(&tail).values().all(|row| row.is_stub()));
+    tail.expire_after(8);
+    assert!(tail.shown(channel).is_empty());
 
     active.node.now_ms = tail.node.now_ms + 1;
     propose(&mut active, &tail.plan(&fork, base));
-    assert_eq!(Vec::from_iter(rows(&active).values().map(|row| &row.body)), ["third", "only there"]);
+    assert_eq!(active.shown(channel), ["only there", "third"]);
     assert_eq!(holds::active(&active.node.view).unwrap().len(), 1);
-    let preserved: BTreeSet<String> =
-        scan::preserved(&active.node.view).map(|found| found.unwrap().1.body.clone()).collect();
-    assert_eq!(Vec::from_iter(preserved), ["second", "shared", "taken back"]);
+    assert_eq!(active.preserved(), ["second", "shared", "taken back"]);
+}
+
+#[test]
+fn the_hold_of_a_tail_recovers_what_the_other_side_has_removed() {
+    let (mut active, channel) = Side::with_policy();
+    // More than one item can carry.
+    let mut lost = Vec::from_iter((10..40).map(|number| format!("{number} {}", "expired".repeat(500))));
+    lost.iter().for_each(|text| active.say(channel, text));
+    active.node.now_ms += 6 * DAY_MS;
+    ["first", "stays", "in its edit history"].iter().for_each(|text| active.say(channel, text));
+    active.change((channel, 31), "deleted");
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.place_hold(channel);
+    active.change((channel, 31), "");
+    active.change((channel, 33), "edited");
+    active.expire_after(2);
+    assert!(active.preserved().is_empty());
+
+    propose(&mut active, &tail.plan(&fork, base));
+    lost.extend(["deleted", "first"].map(String::from));
+    assert_eq!(active.preserved(), lost);
+    assert_eq!(active.shown(channel), ["edited", "stays"]);
+}
+
+#[test]
+fn replies_survive_the_expiry_of_their_root_at_any_point_of_the_merge() {
+    let (mut active, channel) = Side::with_policy();
+    let open = |side: &mut Side, seq| side.by_founder(Command::OpenThread(OpenThread { channel, seq }));
+    ["with a thread", "without one"].iter().for_each(|text| active.say(channel, text));
+    let shared = open(&mut active, 1);
+    active.say(shared, "old reply");
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.say(channel, "root in the tail");
+    tail.change((shared, 1), "");
+    tail.node.now_ms += 6 * DAY_MS;
+    for (thread, text) in [(shared, "a"), (open(&mut tail, 2), "b"), (open(&mut tail, 3), "c")] {
+        (1..=2).for_each(|number| tail.say(thread, &format!("{text}{number}")));
+    }
+    let items = tail.plan(&fork, base).items;
+    active.node.now_ms += 8 * DAY_MS;
+    for done in 0..=items.len() {
+        let mut side = active.fork(3);
+        side.run_as(Actor::system(), Command::RaiseRules(RaiseRules { rules: RULES }));
+        for part in [&items[..done], &items[done..]] {
+            propose(&mut side, &Merge { items: part.to_vec(), ..Merge::default() });
+            side.expire_after(0);
+        }
+        assert_eq!(side.shown(channel), ["a1", "a2", "b1", "b2", "c1", "c2"], "{done}");
+        assert_eq!(Vec::from_iter(State::of(&side.node).messages[&shared].keys().copied()), [2, 3]);
+        assert!(!merge::has_open_conflicts(&side.node.view).unwrap(), "{done}");
+        side.expire_after(5);
+        assert!(side.node.view.iter().all(|(key, _)| !matches!(key, Key::Message(..) | Key::Thread(_))));
+    }
+}
+
+#[test]
+fn a_conflicting_edit_is_preserved_if_held_and_leaves_its_conflict_with_the_message() {
+    for held_from in ["fork", "merge", "never"] {
+        let (mut active, channel) = Side::with_policy();
+        let reach = |side: &mut Side, moment| {
+            if moment == held_from {
+                side.place_hold(channel)
+            }
+        };
+        active.say(channel, "shared");
+        reach(&mut active, "fork");
+        let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+        tail.change((channel, 1), "the losing text");
+        active.change((channel, 1), "");
+        propose(&mut active, &tail.plan(&fork, base));
+        let is_preserved = |side: &Side| side.preserved().iter().any(|text| text == "the losing text");
+        assert_eq!(is_preserved(&active), held_from == "fork");
+        reach(&mut active, "merge");
+
+        active.by_founder(scrub::Action::Start(u64::MAX).into());
+        assert!(kept_in_conflicts(&active.node).contains("the losing text"), "it can still be taken");
+        let (conflict, decision) = (tail.log.last().unwrap().id(), Decision::Keep.into());
+        active.by_founder(Command::ResolveConflict(ResolveConflict {
+            conflict,
+            version: 1,
+            decision,
+            ..Default::default()
+        }));
+        active.by_founder(scrub::Action::Start(u64::MAX).into());
+        assert_eq!((kept_in_conflicts(&active.node).as_str(), is_preserved(&active)), ("", held_from != "never"));
+    }
 }

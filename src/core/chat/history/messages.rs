@@ -79,10 +79,7 @@ fn open_stream(ctx: &mut Context<'_>, channel: ChannelId, root: u64) -> Ruled<Ch
         return Ok(ChannelId(thread.id));
     }
     let first = ctx.changes.row::<rows::Message>(Key::Message(channel, root))?.ok_or(RefusalCode::MessageNotFound)?;
-    let entry_id = std::mem::replace(&mut ctx.id, sites::DERIVED | first.id);
-    let thread = threads::create(ctx, (channel, root), first.id);
-    ctx.id = entry_id;
-    thread
+    threads::create(ctx, (channel, root), first.id, sites::DERIVED | first.id)
 }
 
 fn insert(ctx: &mut Context<'_>, (stream, seq): Place, id: u64, message: &ImportedMessage) -> Ruled<()> {

@@ -99,7 +99,7 @@ pub(crate) fn open_at(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64)) -> Rul
     if root.deleted_ms > 0 && ctx.late_ms == 0 {
         return Err(RefusalCode::MessageNotFound.into());
     }
-    let thread = create(ctx, (id, seq), root.id)?;
+    let thread = create(ctx, (id, seq), root.id, ctx.id)?;
     if !root.is_stub() {
         follow_from(ctx, (thread, UserId(root.sender)), floor::first_seq(&ctx.changes, thread)? - 1)?;
     }
@@ -221,9 +221,9 @@ pub fn unread_from(
     Ok(following.filter(|row| row.read_seq == mark.read_seq).map(|_| (&*mark).into()))
 }
 
-/// Creates the empty thread of the message `root`.
-pub(crate) fn create(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), root: u64) -> Ruled<ChannelId> {
-    let thread = ChannelId(crate::sites::thread_id(&ctx.changes, id, root)?.unwrap_or(ctx.id));
+/// Creates the empty thread of the message `root`. It gets `local_id`, except at a site.
+pub(crate) fn create(ctx: &mut Context<'_>, (id, seq): (ChannelId, u64), root: u64, local_id: u64) -> Ruled<ChannelId> {
+    let thread = ChannelId(crate::sites::thread_id(&ctx.changes, id, root)?.unwrap_or(local_id));
     ctx.changes.put(Key::Thread(thread), rows::Thread { channel: id.0, seq, people: Vec::new() })?;
     ctx.changes.put(Key::ThreadAt(id, seq), rows::Reference { id: thread.0 })?;
     floor::start_thread(ctx, id, root, thread)?;

@@ -14,6 +14,7 @@ use crate::command::{
 };
 use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
 use crate::keys::Key;
+use crate::merge::described::describe;
 use crate::merge::inner;
 use crate::merge::variant::{Hints, Item, Variant, no_change, target};
 use crate::sites::{self, row::Site};
@@ -40,7 +41,7 @@ impl Reading<'_> {
                 let salvage = part.map(|draft| self.item(draft)).transpose()?.flatten();
                 let mut salvage = salvage.unwrap_or_else(|| Salvage { envelope: no_change(), ..blank(header) });
                 let variant = variant.or(self.translated(&mut salvage)?);
-                let hints = Hints { variant, after_gap: header.after_gap };
+                let hints = Hints { variant, after_gap: header.after_gap, offers: Vec::new() };
                 items.push(Item { salvage: Salvage { tail, ..salvage }, hints });
             }
         }
@@ -49,7 +50,7 @@ impl Reading<'_> {
         for list in items.chunk_by_mut(|one, next| one.salvage.tail == next.salvage.tail) {
             list.iter_mut().zip(1..).for_each(|(item, ordinal)| item.salvage.ordinal = ordinal);
         }
-        Ok(Merge { items, dropped: self.dropped })
+        Ok(Merge { items, dropped: self.dropped, ..Merge::default() })
     }
 
     /// The variant of an item whose [`target`] may have other numbers on the active. The item itself loses any `seq` of the tail.
@@ -106,7 +107,7 @@ impl Reading<'_> {
                     return Ok(None);
                 };
                 (item.edits, item.edited_ms) = (row.edits, row.edited_ms);
-                item.other = audit::message(place, &row).to_string();
+                item.other = describe([self.fork, &self.end], place, &row)?;
                 match self.with_content(&mut item, place, SendMessage { body: row.body.clone(), ..c })? {
                     Command::SendMessage(message) => sending(message),
                     transcript => transcript,
@@ -170,7 +171,7 @@ impl Reading<'_> {
     /// The last change of a message that the tail sent.
     fn later_change(&self, item: &mut Salvage, (id, seq): (ChannelId, u64)) -> Result<Command, ViewError> {
         let row = self.end.row::<rows::Message>(Key::Message(id, seq))?.unwrap_or_default();
-        (item.edited_ms, item.other) = (row.edited_ms, audit::message((id, seq), &row).to_string());
+        (item.edited_ms, item.other) = (row.edited_ms, describe([self.fork, &self.end], (id, seq), &row)?);
         Ok(if row.deleted_ms > 0 {
             Command::DeleteMessage(DeleteMessage { channel: id.0, seq, version: 0 })
         } else {
@@ -249,7 +250,7 @@ impl Reading<'_> {
         let key = Key::Message(id, seq);
         let (fork, end) = (self.fork.row::<rows::Message>(key)?, self.end.row::<rows::Message>(key)?);
         let (Some(fork), Some(end)) = (fork, end) else { return Ok(command) };
-        item.other = audit::message((id, seq), &end).to_string();
+        item.other = describe([self.fork, &self.end], (id, seq), &end)?;
         let (channel, version) = (id.0, fork.edits + 1);
         if end.deleted_ms > 0 {
             return Ok(Command::DeleteMessage(DeleteMessage { channel, seq, version }));

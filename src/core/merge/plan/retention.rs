@@ -22,8 +22,7 @@ impl Reading<'_> {
                 (Key::Preserved(channel, _), None, Some(Value::Preserved(row)))
                     if !is_purge || row.removal() != Removal::Expired =>
                 {
-                    let command =
-                        Action::Preserve(Box::new(Evidence { channel: channel.0, row: (**row).clone() })).into();
+                    let command = Action::Preserve(Evidence { channel: channel.0, rows: vec![(**row).clone()] }).into();
                     self.drafts.push(Some(Draft {
                         header,
                         actor: Actor::system(),

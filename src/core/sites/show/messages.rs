@@ -29,11 +29,11 @@ pub(super) fn open_stream(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<Opt
     let seq = match index::find(ledger.view(), channel, name.root)? {
         Some(seq) => seq,
         None if expiry::is_below_floor(ledger.view(), name.scope, name.root)? => {
-            expiry::append_stub(ledger, channel, name.root)?
+            expiry::append_stub(ledger.ctx, channel, name.root)?
         }
         None => return Ok(None),
     };
-    threads::create(ledger.ctx, (channel, seq), name.root).map(Some)
+    threads::create(ledger.ctx, (channel, seq), name.root, ledger.ctx.id).map(Some)
 }
 
 /// Appends a message, unless its thread's root or the message that it quotes is missing.

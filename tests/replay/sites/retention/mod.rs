@@ -5,7 +5,6 @@ mod scenarios;
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
 
 use holdfast::core::chat::{Reply, Ruled};
 use holdfast::core::command::{Actor, Command, NoteRestore};
@@ -16,30 +15,14 @@ use holdfast::core::retention::commands::{Action, HoldOrder, PolicyChange};
 use holdfast::core::retention::row::{Hold, HoldNote, RetentionPeriods};
 use holdfast::core::retention::{jobs, manifest};
 use holdfast::core::rows::Value;
+use holdfast::core::sites;
 use holdfast::core::sites::commands::Action as SiteAction;
 use holdfast::core::sites::name::Kind;
 use holdfast::core::sites::profile::{self, Profile};
-use holdfast::core::sites::{self, Read};
-use holdfast::core::view::{Direction, View};
+use holdfast::core::view::View;
 
 use super::world::{Site, by};
-
-/// The state of a site that changes while a job reads it.
-struct Live<'a, T, F>(&'a RefCell<T>, F);
-
-impl<T, F: Fn(&T) -> &Site> View for Live<'_, T, F> {
-    fn get(&self, key: &Key) -> Read<Option<Value>> {
-        self.1(&self.0.borrow()).node.view.get(key)
-    }
-
-    fn scan(&self, range: RangeInclusive<Key>, direction: Direction, limit: usize) -> Read<Vec<(Key, Value)>> {
-        self.1(&self.0.borrow()).node.view.scan(range, direction, limit)
-    }
-}
-
-fn live<T, F: Fn(&T) -> &Site>(cell: &RefCell<T>, site: F) -> Live<'_, T, F> {
-    Live(cell, site)
-}
+use crate::replay::live::live;
 
 type Job = fn(&dyn View, &mut jobs::Submit<'_>) -> Ruled<()>;
 
@@ -94,7 +77,7 @@ impl Site {
     /// Runs a job without interruption. Returns whether it was allowed.
     fn job(&mut self, job: Job) -> bool {
         let cell = RefCell::new(self);
-        job(&live(&cell, |site| site), &mut |action| {
+        job(&live(&cell, |site| &site.node), &mut |action| {
             Ok(cell.borrow_mut().run(Actor::system(), action).outcome.map(drop)?)
         })
         .is_ok()

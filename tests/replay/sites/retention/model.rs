@@ -83,7 +83,7 @@ pub(super) fn run(seed: u64) -> [usize; 3] {
 
 /// The job of one site. If `is_busy`, other things happen between its commands, and it may be interrupted.
 fn job(model: &RefCell<Model>, at: usize, is_busy: bool) {
-    let view = live(model, move |model| &model.sites[at]);
+    let view = live(model, move |model| &model.sites[at].node);
     let mut submit = |action: Action| {
         let mut model = model.borrow_mut();
         while is_busy && model.pick(3) == 0 {

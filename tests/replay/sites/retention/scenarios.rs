@@ -314,3 +314,26 @@ fn a_forced_promotion_pauses_expiry_until_it_is_confirmed() {
     site.admin(Action::Run(true));
     assert!(site.job(jobs::run) && site.messages(channel).is_empty());
 }
+
+#[test]
+fn a_tails_reply_in_a_purged_thread_reaches_both_sites() {
+    let mut two = Two::with_old_message();
+    let (channel, fork, winner) = (two.channel, two.sites[0].copy(1), two.sites[0].copy(2));
+    let Ok(Reply::Thread { id, .. }) =
+        two.sites[0].ok(by(two.user), Command::OpenThread(c::OpenThread { channel, seq: 1 })).outcome
+    else {
+        panic!()
+    };
+    two.send(0, id.0, "late");
+    let loser = std::mem::replace(&mut two.sites[0], winner);
+    assert!(two.sites.iter_mut().all(|site| site.job(jobs::run) && site.messages(channel).is_empty()));
+    for item in holdfast::core::merge::salvage(&fork.node.view, &loser.log[fork.log.len()..]).unwrap().items {
+        two.sites[0].ok(Actor::system(), Command::Salvage(item));
+    }
+    two.sync();
+    for site in &mut two.sites {
+        assert!(site.job(jobs::run));
+        assert_eq!(site.texts(id.0), ["late"]);
+        agreement::is_consistent(site);
+    }
+}
