@@ -86,8 +86,9 @@ pub(crate) fn run(global: &Global, args: &SignInArgs, output: &Output) -> Result
             for (name, value) in json!(given).as_object().into_iter().flatten().filter(|(_, value)| !value.is_null()) {
                 rules[name] = value.clone();
             }
-            if given.any_network {
-                rules["admin_networks"] = json!([]);
+            if given.any_network || given.admin_networks.is_some() {
+                let entries = given.admin_networks.iter().flatten().flat_map(|list| list.split(['，', '、']));
+                rules["admin_networks"] = entries.map(str::trim).collect();
             }
             client.request_blocking(Method::PUT, PATH, Some(&rules))?
         }

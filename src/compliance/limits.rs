@@ -6,6 +6,8 @@ pub(crate) const SIGN_IN_JOB_SECONDS: u64 = 10;
 pub(crate) const RETENTION_POLL_MS: u64 = 500;
 /// The pause after a failed run, so that a full disk is not scanned again and again.
 pub(crate) const RETENTION_RETRY_MS: u64 = 10_000;
+/// How long it waits after a takeover. A forced one pauses expiry, but is logged a moment later.
+pub(crate) const RETENTION_TAKEOVER_MS: u64 = 5_000;
 /// How often the erasure job looks for work.
 pub(crate) const ERASURE_POLL_MS: u64 = 500;
 /// Its pause after a failed step.

@@ -278,7 +278,7 @@ refusal_codes! {
     /// The account has been erased.
     UserErased = "user_erased", 409, "This account has been erased and cannot be changed.";
     /// One account may control both the requester and the approver.
-    ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester.";
+    ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester. If either account was changed or an admin was removed in the last 7 days, make a new request after that time.";
     /// One admin has made too many requests.
     TooManyApprovals = "too_many_approvals", 429, "You have made too many approval requests in the last three days.";
     /// A period that is too long, or that does not suit its target.
@@ -298,7 +298,7 @@ refusal_codes! {
     /// Duties are separated, and the actor does not hold this one.
     DutyRequired = "duty_required", 403, "Duties are separated, and this is not part of yours.";
     /// The change would take over or disable the account of a duty's holder.
-    DutyHolderProtected = "duty_holder_protected", 403, "This account holds a duty. Remove the duty first, or use the command line on the server.";
+    DutyHolderProtected = "duty_holder_protected", 403, "This account holds a duty. Remove the duty first. The command line on the server can change its password or role.";
     /// The account cannot hold this duty.
     DutyUnsuitable = "duty_unsuitable", 409, "A duty needs an enabled local account: an auditor for audit, an admin for the others.";
     /// A duty that separation needs would have no holder.

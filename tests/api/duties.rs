@@ -135,6 +135,8 @@ async fn an_approval_allows_one_exact_change_and_never_the_takeover_of_a_holder(
     for change in [json!({"role": "bot"}), json!({"disabled": true})] {
         security.api.patch(&account, &version, change).await.refused(403, "duty_holder_protected");
     }
+    let erasure = server.command(&["retention", "erase", &audit.username, "--reason", "Ticket 8"]).run().await;
+    assert!(erasure.expect(1).stderr.contains("duty"), "{}", erasure.stderr);
     let removal =
         approved(&security, &system, "PUT", &format!("/admin/duties/holders/{}", audit.id), json!({"duty": null}))
             .await;

@@ -67,6 +67,9 @@ async fn admin_networks_follow_the_trusted_proxy_and_never_exclude_the_caller() 
         owner.api.post(path, body).await.refused(403, "network_not_allowed");
     }
     owner.say(&owner.channel("public", &[]).await, "the chat works").await;
+    let typed =
+        server.command(&["sign-in", "set", "--admin-networks", "127.8.0.0/24, 127.9.0.1，127.9.0.2"]).run().await;
+    assert!(typed.expect(0).stdout.contains("127.8.0.0/24, 127.9.0.1, 127.9.0.2"), "{}", typed.stdout);
     server.command(&["sign-in", "set", "--any-network"]).run().await.expect(0);
     owner.api.get("/audit").await.expect(200);
     server.stop().await;

@@ -31,6 +31,8 @@ async fn a_pair_fails_no_send_and_keeps_the_log_for_an_absent_node() {
     secret.until_in(pair.nodes[1].data(), &["log"]).await;
     // This also expires the upload, if the failover has lost the mark that it was sent.
     clock.set(3);
+    // Another scrub gives the absent node no more time.
+    start(&owner).await;
     assert!(owner.finding("scrub_late").await.unwrap()["names"][0].as_str().unwrap().starts_with("#1"));
     pair.nodes[0].start_again().await;
     pair.protected().await;

@@ -81,3 +81,62 @@ async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_bac
     assert!(restore(backups.path(), server.data(), &flags).await.contains("is not signed"));
     assert_reinstated(server.data(), &owner, &secret).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_spare_leaves_the_target_alone_and_a_shared_target_fails_the_backup() {
+    let (backups, scratch) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let (server, owner) = Server::start_set_up(super::without_index()).await;
+    let channel = owner.channel("public", &[]).await;
+    let hold = ["hold", "place", "Case 12", "--channel", &channel];
+    owner.add_backup_target(backups.path()).await;
+    server.command(&hold).run().await.expect(0);
+    let lists = backups.path().join("retention");
+    let stored = || Vec::from_iter(lists.read_dir().into_iter().flatten().map(|file| file.unwrap().path()));
+    let first = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200)["backups"][0]["name"].clone();
+    server.command(&["backup", "now"]).run().await.expect(0);
+
+    let data = scratch.path().join("spare");
+    restore(backups.path(), &data, &[]).await;
+    let (spare, before) = (Server::start(super::without_index().data(&data)).await, stored());
+    let admin = Person::from_answer(&spare.api(), &log_in(&spare.api(), &owner.username, PASSWORD).await.json());
+    spare.command(&hold).run().await.expect(0);
+    super::start(&admin).await;
+    until_reasons(&admin, "nodes", &["backup"]).await;
+    assert_eq!(stored(), before);
+    spare.command(&["backup", "now"]).run().await.expect(0);
+    assert_ne!(stored(), before);
+    until_reasons(&admin, "nodes", &["clean"]).await;
+    drop(spare);
+    server.command(&["backup", "now"]).run().await.expect(1);
+    assert!(owner.api.get("/admin/backups/jobs").await.text().contains("repository_ahead"));
+
+    // This backup is older than the holds, and no list is readable.
+    stored().iter().for_each(|list| std::fs::write(list, "damaged").unwrap());
+    let data = scratch.path().join("blind");
+    restore(backups.path(), &data, &["--backup", first.as_str().unwrap()]).await;
+    let blind = Server::start(super::without_index().data(&data)).await;
+    assert_eq!(blind.command(&["retention", "--json"]).run().await.expect(0).json()["paused"], "restore");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_old_backup_does_not_end_the_separation_of_duties() {
+    let backups = tempfile::tempdir().unwrap();
+    let (mut server, owner) = Server::start_set_up(super::without_index()).await;
+    let system = server.independent_user("system1", "admin").await;
+    owner.add_backup_target(backups.path()).await;
+    let old = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200)["backups"][0]["name"].clone();
+    server.independent_user("security1", "admin").await;
+    server.independent_user("audit1", "auditor").await;
+    for duty in ["system", "security", "audit"] {
+        server.command(&["duty", "assign", &format!("{duty}1"), duty]).run().await.expect(0);
+    }
+    server.command(&["duty", "on"]).run().await.expect(0);
+    server.command(&["backup", "now"]).run().await.expect(0);
+    server.kill9();
+
+    restore(backups.path(), server.data(), &["--backup", old.as_str().unwrap()]).await;
+    server.start_again().await;
+    let system = Person::from_answer(&server.api(), &log_in(&server.api(), &system.username, PASSWORD).await.json());
+    system.api.get("/admin/holds").await.refused(403, "duty_required");
+    assert_eq!(system.finding("duty_vacant").await.unwrap()["names"], json!(["security", "audit"]));
+}

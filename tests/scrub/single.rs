@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::{Secret, start, until_reasons};
+use crate::support::retention::Clock;
 use crate::support::{Options, Server, files, load, residue, until};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -105,4 +106,36 @@ async fn a_scrub_resumes_after_kills_and_a_lack_of_space() {
     std::fs::remove_dir_all(server.data().join("state")).unwrap();
     assert_eq!(crate::support::pair::state_of(server.data()), rewritten, "a rebuild gives the same state");
     residue::assert_erased(server.data(), &secret.word);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_append_only_target_stays_late_through_the_next_scrub() {
+    let (clock, backups) = (Clock::new(), tempfile::tempdir().unwrap());
+    let (server, owner) = Server::start_set_up(clock.options(super::without_index())).await;
+    let secret = Secret::send(&owner).await;
+    let add = [
+        "backup",
+        "target",
+        "add",
+        "disk",
+        "--directory",
+        backups.path().to_str().unwrap(),
+        "--append-only",
+        "--keep-days",
+        "7",
+    ];
+    server.command(&add).run().await.expect(0);
+    server.command(&["backup", "now"]).run().await.expect(0);
+    secret.delete(&owner).await;
+    for (day, state, fulls) in [(0, "pending", 2), (10, "late", 3)] {
+        clock.set(day);
+        start(&owner).await;
+        until("a full backup follows", async || {
+            let list = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200);
+            (list["backups"].as_array()?.iter().filter(|one| one["full"] == true).count() >= fulls).then_some(())
+        })
+        .await;
+        assert_eq!(until_reasons(&owner, "targets", &["append_only"]).await["targets"][0]["state"], state);
+    }
+    secret.until_in(backups.path(), &[""]).await;
 }

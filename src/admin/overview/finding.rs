@@ -44,7 +44,7 @@ pub(crate) enum FindingLevel {
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
-/// `expiry_paused` \[the reason\], `expiry_late`, `holds_without_backup`, `outside_zone_late` \[IDs of channels and users\],
+/// `expiry_paused` \[the reason\], `expiry_late`, `erasure_late`, `holds_without_backup`, `outside_zone_late` \[IDs of channels and users\],
 /// `syslog_failing` \[the host\], `feed_behind`, `integrations_paused` \[bots and webhooks\], `knowledge_paused` \[assistants and help desks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
@@ -235,6 +235,8 @@ pub enum FindingCode {
     ExpiryPaused,
     /// The retention job has not completed for two days.
     ExpiryLate,
+    /// The erasure of a person has not finished in two days.
+    ErasureLate,
     /// Preserved evidence has no backup.
     HoldsWithoutBackup,
     /// Data outside this site's zone has not been erased in time.

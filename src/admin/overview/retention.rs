@@ -1,5 +1,6 @@
-//! The alarms of retention and legal holds.
+//! The alarms of retention, legal holds and erasure.
 
+use holdfast_core::erasure;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
 use holdfast_core::retention::clock::{self, ExpiryPause};
@@ -13,8 +14,15 @@ use super::{Finding, FindingCode};
 /// The job runs daily, so work is late after two days.
 const LATE_MS: u64 = 2 * DAY_MS;
 
+fn late_erasure(view: &dyn View, now_ms: u64) -> Read<Option<Finding>> {
+    let text = "The erasure of a person has not finished in two days. Check the disk space and the server log.";
+    let is_late = erasure::unfinished_since(view)?.is_some_and(|at_ms| at_ms + LATE_MS < now_ms);
+    Ok(is_late.then(|| Finding::new(FindingCode::ErasureLate, text)))
+}
+
 pub(super) fn findings(view: &dyn View, now_ms: u64) -> Read<Vec<Finding>> {
-    let (Some(state), mut found) = (retention::state(view)?, Vec::new()) else { return Ok(Vec::new()) };
+    let mut found = Vec::from_iter(late_erasure(view, now_ms)?);
+    let Some(state) = retention::state(view)? else { return Ok(found) };
     let is_late = state.run_ms.max(state.requested_ms) + LATE_MS < now_ms;
     match clock::pause(view, now_ms)?.filter(|pause| *pause != ExpiryPause::CatchingUp || is_late) {
         Some(pause) => {

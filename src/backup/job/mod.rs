@@ -110,6 +110,9 @@ impl Job {
     }
 }
 
+/// How [`Outcome::reason`] begins if the newest backup has records that this node lacks.
+pub(crate) const REPOSITORY_AHEAD: &str = "the repository is ahead of this node";
+
 /// What became of it.
 #[derive(Clone, Debug)]
 pub struct Outcome {

@@ -70,7 +70,7 @@ pub(super) fn decide(source: &Source, job: &Job, listed: &[Listed]) -> Result<Re
     match goes_on(source, manifest)? {
         GoesOn::Yes => base.until = Some(manifest.until.index),
         GoesOn::Behind => {
-            return Ok(Err(format!("the repository is ahead of this node: its newest backup is {}", newest.name)));
+            return Ok(Err(format!("{}: its newest backup is {}", super::REPOSITORY_AHEAD, newest.name)));
         }
         GoesOn::No(why) => {
             base.reason = why;

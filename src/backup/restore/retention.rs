@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 
 use holdfast_core::command::Command;
 use holdfast_core::refusal::{RefusalCode, RuleError};
+use holdfast_core::retention::commands::Action;
 use holdfast_core::retention::{jobs, manifest};
 use holdfast_core::view::{View, ViewError};
 
@@ -17,6 +18,8 @@ use crate::retention_list::{self, RetentionList};
 #[derive(Default)]
 pub(super) struct Lists {
     lists: Vec<RetentionList>,
+    /// A newer list exists, and cannot be read.
+    is_incomplete: bool,
     /// What the admin has to know.
     pub(super) warnings: Vec<String>,
 }
@@ -53,8 +56,9 @@ impl Lists {
         }
         found.lists.retain(|list| data_encoding::HEXLOWER.encode(&list.origin.cluster) == plan.base().cluster);
         found.lists.sort_by(|one, other| one.origin.cmp(&other.origin));
+        found.is_incomplete = unusable.is_some();
         found.warnings.extend(unusable.map(|why| {
-            format!("The newest retention list cannot be read ({why}). Expired messages and erased people may return, and legal holds may be missing: check them before users sign in.")
+            format!("The newest retention list cannot be read ({why}). Expired messages and erased people may return, and legal holds may be missing: check them before users sign in. If the list is encrypted, restore again with the current key in --key.")
         }));
         if found.lists.iter().any(|list| list.manifest.active_holds() > 0) {
             let text = "A legal hold exists. It stays in force, but messages and preserved versions from after the restored moment are not in the restored data: keep the replaced data and the newer backups.";
@@ -71,7 +75,10 @@ impl Lists {
         if manifests.is_empty() {
             manifests.extend(Some(manifest::read(restored)?).filter(|own| !own.is_empty()));
         }
-        Ok(manifests.into_iter().flat_map(manifest::Manifest::into_commands).collect())
+        let mut commands = Vec::from_iter(manifests.into_iter().flat_map(manifest::Manifest::into_commands));
+        // An empty list still raises the alarm that asks for a check of the holds.
+        commands.extend(self.is_incomplete.then(|| Action::Reinstate(manifest::Manifest::default()).into()));
+        Ok(commands)
     }
 }
 

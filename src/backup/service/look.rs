@@ -180,6 +180,8 @@ pub(super) struct Look {
     pub backups: Vec<Seen>,
     /// The first log record of each of them.
     pub log_firsts: Vec<u64>,
+    /// The epoch in which the newest of them ends.
+    pub newest_epoch: u64,
     /// The newest one, when it is not to be believed, and why.
     pub damaged: Option<String>,
     /// When the newest drill was made, in Unix milliseconds; 0: never.
@@ -247,6 +249,11 @@ impl Look {
             at_ms: now_ms,
             backups,
             log_firsts: listed.iter().filter_map(|one| Some(one.manifest.as_ref().ok()?.log_first)).collect(),
+            newest_epoch: listed
+                .iter()
+                .rev()
+                .find_map(|one| Some(one.manifest.as_ref().ok()?.until.epoch))
+                .unwrap_or(0),
             damaged,
             drill_ms,
             good_drill_ms,

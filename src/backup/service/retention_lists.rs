@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use holdfast_core::failover::Epoch;
+use holdfast_core::ids::first_id_at;
 use holdfast_core::keys::Key;
-use holdfast_core::retention::manifest;
+use holdfast_core::retention::{self, manifest};
 use holdfast_core::rows::{BackupTarget, Reference};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use parking_lot::Mutex;
@@ -13,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look, mounted};
 use crate::crypt::Recipient;
-use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
+use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RESTORE_EPOCH_STEP, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
 use crate::retention_list::{Origin, RetentionList, local_path};
 
@@ -64,11 +66,24 @@ impl BackupService {
             || list.write_local(&options.data).is_ok())
     }
 
+    /// Whether this server was restored, and since then has neither been confirmed nor stored a backup on the target. The original server may
+    /// still be using it.
+    pub(super) fn may_be_rehearsal(&self, look: &look::Look) -> Result<bool, ViewError> {
+        let view = self.0.options.node.projection();
+        let Some(restore) = view.row::<Reference>(Key::LastRestore)? else { return Ok(false) };
+        let [stored, own] =
+            [look.newest_epoch, view.applied().epoch].map(|epoch| Epoch(epoch).number() / RESTORE_EPOCH_STEP);
+        let is_foreign = |newest: &look::Seen| stored != own || first_id_at(newest.until_ms + 1) <= restore.id;
+        Ok(retention::state(view)?.is_none_or(|state| state.restored) && look.backups.last().is_some_and(is_foreign))
+    }
+
     /// Stores a changed list in the background, also while a long job runs on the target.
     pub(super) fn store_list_if_changed(&self, target: &BackupTarget) {
         let Some(list) = self.0.lists.current.try_lock().and_then(|current| current.clone()) else { return };
         // An unreachable target has its own alarm, and an empty one gets the list with its first backup.
-        let is_ready = |look: &look::Look| look.error.is_none() && !look.backups.is_empty();
+        let is_ready = |look: &look::Look| {
+            look.error.is_none() && !look.backups.is_empty() && matches!(self.may_be_rehearsal(look), Ok(false))
+        };
         if !self.0.held.lock().get(&target.name).and_then(|held| held.look.as_ref()).is_some_and(is_ready) {
             return;
         }

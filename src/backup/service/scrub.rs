@@ -72,7 +72,7 @@ impl BackupService {
         };
         let was_idle =
             done.looked_ms > scrubbed.scrub.started_ms && now < done.looked_ms + BACKUP_CONTINUOUS_SECONDS * 1_000;
-        if look.error.is_some() || now < done.rests_until_ms() || was_idle {
+        if look.error.is_some() || now < done.rests_until_ms() || was_idle || self.may_be_rehearsal(look)? {
             return Ok(());
         }
         let full = look.backups.last().is_some_and(|newest| newest.index >= log_end);
@@ -137,13 +137,21 @@ fn forecast(
         }
         _ => None,
     };
-    let mut until_ms = kept_ms.map(|kept_ms| from_ms.saturating_add(kept_ms));
     // The newest drilled backup stays until a newer one is drilled.
-    if let Some(drilled) = look.backups.iter().rfind(|seen| seen.drilled).filter(|seen| older.contains(seen)) {
-        let pruned_ms =
-            plan.next_drill(from_ms + 2 * DAY_MS).map(|at| at + plan.longest_gap_ms(&target.name, now).unwrap_or(0));
-        until_ms = until_ms.zip(pruned_ms).map(|(kept, pruned)| kept.max(pruned));
-        names.extend(pruned_ms.is_none().then(|| drilled.name.clone()));
+    let drilled = look.backups.iter().rfind(|seen| seen.drilled).filter(|seen| older.contains(seen));
+    let removed_ms = |backups: &[&Seen], from_ms: u64| {
+        let until_ms = from_ms.saturating_add(kept_ms?);
+        if drilled.is_none_or(|drilled| !backups.contains(&drilled)) {
+            return Some(until_ms);
+        }
+        Some(until_ms.max(plan.next_drill(from_ms + 2 * DAY_MS)? + plan.longest_gap_ms(&target.name, now).unwrap_or(0)))
+    };
+    names.extend(drilled.filter(|_| plan.next_drill(now).is_none()).map(|drilled| drilled.name.clone()));
+    let mut until_ms = removed_ms(&older, from_ms);
+    // A later scrub gives no more time to the oldest chain, if that should have gone already.
+    if let Some(chain) = older.chunk_by(|_, next| !next.full).next() {
+        let from_ms = chain.iter().map(|seen| seen.started_ms).fold(scrubbed.scrub.first_ms, u64::max);
+        until_ms = removed_ms(chain, from_ms).filter(|at_ms| *at_ms < now).or(until_ms);
     }
     let reason = match until_ms {
         _ if target.append_only => ScrubReason::AppendOnly,

@@ -126,7 +126,13 @@ impl Work<'_> {
         let source = self.source(Arc::new(signer));
         let is_damaged = self.find_damage(repository, watch)?;
         let kind = if full || is_damaged { BackupKind::Full } else { BackupKind::Incremental };
+        let has_all_records = self.options.node.leads() && self.options.node.serves();
         let outcome = job::run(&source, repository, &job::Job { kind, recipients }, watch)?;
+        if has_all_records && outcome.reason.starts_with(job::REPOSITORY_AHEAD) {
+            let advice =
+                "Another server uses this target, or this data is an older copy: give this server its own target";
+            return Ok(Ended::failed("repository_ahead", format!("{}. {advice}", outcome.reason)));
+        }
         if !self.target.append_only && (outcome.made.is_some() || !is_damaged) {
             Damage::clear(&self.scratch);
         }

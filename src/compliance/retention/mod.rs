@@ -18,7 +18,7 @@ use holdfast_core::rows::Value;
 use holdfast_core::sites::{Read, expiry};
 use holdfast_core::view::{Direction, View, ViewError};
 
-use crate::limits::{CLOCK_CHECK_MS, RETENTION_POLL_MS, RETENTION_RETRY_MS};
+use crate::limits::{CLOCK_CHECK_MS, RETENTION_POLL_MS, RETENTION_RETRY_MS, RETENTION_TAKEOVER_MS};
 
 /// What the job has to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,9 +49,14 @@ pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
 
 /// Runs until it is dropped.
 pub async fn run(app: &App) {
+    let mut followed = Instant::now();
     loop {
         tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
         if !app.node.leads() {
+            followed = Instant::now();
+            continue;
+        }
+        if followed.elapsed() < Duration::from_millis(RETENTION_TAKEOVER_MS) && !app.group.peers().is_empty() {
             continue;
         }
         let outcome = match next_task(app.node.projection(), now_ms()) {

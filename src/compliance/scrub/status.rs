@@ -141,7 +141,7 @@ fn nodes(app: &App, scrub: &Scrub, now_ms: u64) -> Result<Vec<ScrubPlace>, ViewE
             (Some(ScrubReason::Absent), Vec::new())
         };
         let needs_admin = matches!(reason, Some(ScrubReason::NoRoom | ScrubReason::Failed | ScrubReason::Leftovers));
-        let due_ms = (!needs_admin).then_some(scrub.started_ms + SCRUB_GRACE_MS);
+        let due_ms = (!needs_admin).then_some(scrub.ordered_ms(number) + SCRUB_GRACE_MS);
         let clean_before_ms = Some(report.clean_before_ms).filter(|at| *at > 0 && !schedule::is_ahead(*at, now_ms));
         Ok(ScrubPlace { clean_before_ms, details, ..ScrubPlace::new(name, reason, due_ms, now_ms) })
     };
@@ -186,15 +186,15 @@ pub fn site_report(app: &App) -> Result<Option<SiteScrub>, ViewError> {
     let view = app.node.projection();
     let Some(scrub) = view.row::<Scrub>(Key::Scrub)? else { return Ok(None) };
     let nodes = nodes(app, &scrub, holdfast_base::clock::now_ms())?;
-    let is_running = nodes.iter().any(|node| node.reason.is_some());
-    let start_ms = if is_running { Some(scrub.started_ms) } else { schedule::next_ms(view)? };
+    let running = nodes.iter().filter(|node| node.reason.is_some());
+    let due_ms = running.map(|node| node.due_ms.unwrap_or(scrub.started_ms)).min();
     Ok(Some(SiteScrub {
         clean_before_ms: nodes
             .iter()
             .map(|node| node.clean_before_ms.unwrap_or(0).min(scrub.heard_ms))
             .min()
             .unwrap_or(0),
-        due_ms: start_ms.map(|at| at + SCRUB_GRACE_MS),
+        due_ms: due_ms.or(schedule::next_ms(view)?.map(|at| at + SCRUB_GRACE_MS)),
         feed_keep_days: feed_keep_days(view)?,
     }))
 }

@@ -57,6 +57,19 @@ pub fn progress_of(view: &dyn View, user: UserId) -> Read<ErasureProgress> {
     Ok(Arc::unwrap_or_clone(view.row(Key::ErasureProgress(user))?.unwrap_or_default()))
 }
 
+/// The time of the earliest order that this site has not yet carried out.
+pub fn unfinished_since(view: &dyn View) -> Read<Option<u64>> {
+    let mut times = Vec::new();
+    if is_busy(view)? {
+        for found in crate::retention::scan::by_id::<Erased>(view, |id| Key::Erased(UserId(id))) {
+            let (user, order) = found?;
+            let progress = progress_of(view, UserId(user))?;
+            times.extend((progress.finished_ms == 0 || !progress.has_started(&order)).then_some(order.at_ms));
+        }
+    }
+    Ok(times.into_iter().min())
+}
+
 /// The username of an erased account. No chosen username can contain a tilde.
 #[must_use]
 pub fn username(user: UserId) -> String {
@@ -105,6 +118,9 @@ pub(crate) fn check_request(ctx: &Context<'_>, terms: ErasureTerms, requester: u
     }
     if requester == row.id {
         return Err(RefusalCode::Forbidden.into());
+    }
+    if crate::security::duties::is_separated(&ctx.changes)? && ctx.changes.get(&Key::Duty(UserId(row.id)))?.is_some() {
+        return Err(RefusalCode::DutyHolderProtected.into());
     }
     let asking = ctx.changes.row::<User>(Key::User(UserId(requester)))?.map_or(Role::Owner, |user| user.role());
     users::require_owner_for(asking, &[row.role()])

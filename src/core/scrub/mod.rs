@@ -2,6 +2,7 @@
 
 pub mod row;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::audit::Act;
@@ -10,8 +11,9 @@ use crate::command::Command;
 use crate::command::facts::{Facts, Late, facts};
 use crate::keys::Key;
 use crate::refusal::RefusalCode;
+use crate::rows::Pair;
 use crate::view::{Direction, View, ViewError, ViewExt};
-use crate::{feed, sites};
+use crate::{feed, retention, sites};
 use row::{NodeScrub, Scrub};
 
 /// Start a scrub, or record its progress.
@@ -84,6 +86,14 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &ScrubCommand) -> Ruled<Reply>
     Ok(Reply::Done)
 }
 
+/// The nodes that have not finished a scrub. The next one must not give them more time.
+fn unfinished(view: &dyn View, scrub: &Scrub) -> Result<BTreeMap<u32, u64>, ViewError> {
+    let (pair, reports) = (view.row::<Pair>(Key::Pair)?.unwrap_or_default(), reports(view, scrub)?);
+    let nodes = pair.members.iter().map(|member| member.number).chain(reports.iter().map(|report| report.node));
+    let is_clean = |node| reports.iter().any(|report| report.node == node && report.reason.is_none());
+    Ok(nodes.filter(|node| !is_clean(*node)).map(|node| (node, scrub.ordered_ms(node))).collect())
+}
+
 fn start(ctx: &mut Context<'_>, covers_ms: u64) -> Ruled<()> {
     if !ctx.actor.is_system() {
         ctx.require_admin()?;
@@ -94,7 +104,11 @@ fn start(ctx: &mut Context<'_>, covers_ms: u64) -> Ruled<()> {
             heard_ms = heard_ms.min(at_ms);
         }
     }
-    ctx.changes.put(Key::Scrub, Scrub { index: ctx.index, started_ms: ctx.now_ms, covers_ms, heard_ms })?;
+    let (index, started_ms, previous) = (ctx.index, ctx.now_ms, latest(&ctx.changes)?);
+    let first_ms = previous.as_ref().map_or(started_ms, |previous| previous.first_ms.min(started_ms));
+    let unfinished = previous.map(|previous| unfinished(&ctx.changes, &previous)).transpose()?.unwrap_or_default();
+    retention::sweep::clear_conflicts(ctx)?;
+    ctx.changes.put(Key::Scrub, Scrub { index, started_ms, covers_ms, heard_ms, first_ms, unfinished })?;
     ctx.audit(Act { action: "scrub.start", kind: "scrub", target: 0, before: None, after: None });
     Ok(())
 }
@@ -116,7 +130,12 @@ pub(crate) fn samples() -> Vec<crate::samples::Sample> {
         backed_up: 8,
     };
     vec![
-        ("scrub", Key::Scrub, Scrub { index: 9, started_ms: 30, covers_ms: 20, heard_ms: 25 }.into()),
+        (
+            "scrub",
+            Key::Scrub,
+            Scrub { index: 9, started_ms: 30, covers_ms: 20, heard_ms: 25, first_ms: 3, unfinished: [(2, 4)].into() }
+                .into(),
+        ),
         ("node_scrub", Key::NodeScrub(2), report.into()),
     ]
 }

@@ -1,5 +1,7 @@
 //! The latest scrub, and how far each node is with it. Times are Unix milliseconds.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -18,6 +20,20 @@ pub struct Scrub {
     /// The earliest of the times at which the other sites were last heard. Their later removals were unknown here.
     #[prost(uint64, tag = "4")]
     pub heard_ms: u64,
+    /// When the first scrub was logged.
+    #[prost(uint64, tag = "5")]
+    pub first_ms: u64,
+    /// For each node that has not finished the previous scrub: when the earliest of its unfinished ones was logged.
+    #[prost(btree_map = "uint32, uint64", tag = "6")]
+    pub unfinished: BTreeMap<u32, u64>,
+}
+
+impl Scrub {
+    /// Since when a node that is not clean has had to scrub.
+    #[must_use]
+    pub fn ordered_ms(&self, node: u32) -> u64 {
+        self.unfinished.get(&node).map_or(self.started_ms, |at_ms| self.started_ms.min(*at_ms))
+    }
 }
 
 /// Why a node, site or backup target may still have removed data.

@@ -82,6 +82,17 @@ fn edits_and_deletions_count_at_once_and_leave_the_disk() {
 }
 
 #[test]
+fn a_scrub_erases_vectors_without_a_model_server() {
+    let mut fixture = embedded(&["apple", "banana"]);
+    for (seq, left) in [(1, "banana"), (2, "")] {
+        fixture.edit((OPEN, seq), "");
+        fixture.search.scrub_embeddings(&fixture.view).unwrap();
+        assert_eq!(fixture.similar("b"), left);
+    }
+    assert!(fs::read(fixture.path()).unwrap()[24..].iter().all(|byte| *byte == 0));
+}
+
+#[test]
 fn channels_come_and_go_with_their_threads() {
     let (mut fixture, narrow) = (embedded(&["apple"]), EmbeddingPlan { channels: &[SECRET], ..PLAN });
     let thread = fixture.open_thread((OPEN, 1));

@@ -24,7 +24,9 @@ impl Site {
         let request = crate::replay::erasure::request(Terms::Erasure(ErasureTerms { user, delete_messages: true }));
         let Ok(Reply::Approval(id)) = self.ok(Actor::operator(), request).outcome else { panic!("no approval") };
         self.ok(self.node.crowd.founder(), Action::Approve(id));
+        assert!(erasure::unfinished_since(&self.node.view).unwrap().is_some());
         self.run_erasure();
+        assert_eq!(erasure::unfinished_since(&self.node.view).unwrap(), None);
     }
 
     /// Runs the job to its end, with every step twice.
