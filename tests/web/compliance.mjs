@@ -112,6 +112,9 @@ step("the only administrator shortens a period alone, and cancels the change", a
   const dialog = await openDialog(olivia, en.console.edit, row);
   await dialog.getByLabel(retention.delete_after_days).fill("99999");
   await sees(dialog, errors.retention_period_invalid);
+  await dialog.getByLabel(retention.delete_after_days).fill("7y");
+  await sees(dialog, retention.not_days);
+  assert.ok(await button(dialog, en.common.save).isDisabled());
   await dialog.getByLabel(retention.delete_after_days).fill("30");
   await sees(dialog, retention.needs_self);
   await request(olivia, dialog);
@@ -151,6 +154,15 @@ for (const [officer, other] of PAIRS) {
     await openDialog(officer, holds.place);
     await dialog.getByLabel(name).fill(`Inquiry ${officer.locale}`);
     await pick(dialog, scope.channels, officer === zhou ? id : officer.channelName);
+    const person = dialog.getByLabel(scope.people, { exact: true }).and(dialog.locator("input"));
+    await person.fill("@sam");
+    await officer.page.getByRole("option", { name: "(sam)" }).waitFor();
+    await dialog.getByLabel(name).press("Enter");
+    await sees(dialog, scope.not_chosen);
+    await look(officer, "hold-invalid");
+    assert.equal(await dialog.locator("form:invalid").count(), 1);
+    await person.clear();
+    await person.blur();
     await look(officer, "hold");
     await submit(dialog, holds.place);
     await sees(officer.page.getByRole("region", { name: `Inquiry ${officer.locale}` }), officer.channelName);

@@ -268,6 +268,7 @@ test("after a diverged tail, each tab shows both sides once, and a draft still q
   await say(tab, en, "in the tail");
   for (const page of [tab, otherTab]) await confirmed(page, "in the tail");
   await message(tab, "in the tail").press("q");
+  await seen(tab.locator(".mk-quoting"));
   await composer(tab, en).fill("my answer");
   await wish("force").done();
   for (const page of [tab, otherTab]) await gone(message(page, "in the tail"));

@@ -1,6 +1,6 @@
 // Chooses people, channels, apps or help desks by name, or by ID if the user may not list them.
 import { MultiSelect } from "@mantine/core";
-import { useState } from "react";
+import { useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { channels, users } from "../../../api/calls";
 import { useSearchText } from "../../../chat/dialogs/search";
@@ -51,7 +51,11 @@ export function Picker({ kind, label, single, value, onChange }: Props) {
   const { t } = useTranslation();
   const search = useSearchText();
   const [isOpen, setOpen] = useState(false);
-  const found = useRead<calls.Subject[]>(["subjects", kind, search.query], () => SOURCES[kind](search.query));
+  // The library clears the text on blur. It stays, and makes the form invalid, so that no scope silently lacks a typed name.
+  const isBlurring = useRef(false);
+  const found = useRead<calls.Subject[]>(["subjects", kind, search.query], () =>
+    SOURCES[kind](search.query.replace(/^[#@＃＠]/, "")),
+  );
   // Enter must not choose from the results of an earlier text.
   const offered = search.settled && !found.isPlaceholderData ? found.data : undefined;
   const typedId = TYPED_ID.exec(search.text.trim())?.[1];
@@ -72,7 +76,20 @@ export function Picker({ kind, label, single, value, onChange }: Props) {
         data={[...known.values()].map((subject) => ({ value: subject.id, label: nameOf(subject) }))}
         filter={({ options }) => options}
         searchValue={search.text}
-        onSearchChange={search.setText}
+        onBlur={() => {
+          isBlurring.current = true;
+        }}
+        onSearchChange={(text) => {
+          if (!isBlurring.current) search.setText(text);
+          isBlurring.current = false;
+        }}
+        pattern="\s*"
+        error={!isOpen && search.text.trim() ? t("compliance.scope.not_chosen") : undefined}
+        onInvalid={(event) => {
+          event.preventDefault();
+          setOpen(false);
+          event.currentTarget.scrollIntoView({ block: "center" });
+        }}
         dropdownOpened={isOpen}
         onDropdownOpen={() => setOpen(true)}
         onDropdownClose={() => setOpen(false)}

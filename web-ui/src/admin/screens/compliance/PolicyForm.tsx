@@ -1,5 +1,5 @@
 // Changes a retention policy, or adds an override. It can be submitted only with the preview of what is typed.
-import { Checkbox, NativeSelect, NumberInput } from "@mantine/core";
+import { Checkbox, NativeSelect, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -11,6 +11,12 @@ import { Preview, usePreview } from "./policy";
 const PREVIEW_PAUSE_MS = 400;
 const KINDS = ["channel", "app", "desk"] as const;
 
+/** NaN unless it is a whole number. A number field would drop other characters, and take "7y" for 7 days. */
+function parseDays(text: string): number {
+  const digits = text.normalize("NFKC").trim();
+  return /^\d{0,9}$/.test(digits) ? Number(digits) : Number.NaN;
+}
+
 export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isSoleAdmin: boolean }) {
   const { t } = useTranslation();
   const [chosen, setChosen] = useState<calls.Subject[]>([]);
@@ -19,25 +25,25 @@ export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isS
   const target = policy?.target ?? chosen[0]?.id;
   const periods = inherits ? null : typed;
   const [settled] = useDebouncedValue(periods, PREVIEW_PAUSE_MS);
-  const preview = usePreview(settled === periods ? target : undefined, periods);
+  const isValid = !Object.values(periods ?? {}).some(Number.isNaN);
+  const preview = usePreview(isValid && settled === periods ? target : undefined, periods);
   const isShorter = preview.data?.shorter;
   const daysField = (name: keyof calls.Periods) => (
-    <NumberInput
+    <TextInput
       label={t(`compliance.retention.${name}`)}
       description={t(`compliance.retention.${target === "zones" ? "zones" : name}_hint`)}
-      allowDecimal={false}
-      allowNegative={false}
-      hideControls
+      inputMode="numeric"
+      error={Number.isNaN(typed[name]) ? t("compliance.retention.not_days") : undefined}
       disabled={inherits}
-      defaultValue={typed[name]}
-      onChange={(days) => Number(days) !== typed[name] && setTyped({ ...typed, [name]: Number(days) })}
+      defaultValue={policy?.periods?.[name] ?? 0}
+      onChange={(event) => setTyped({ ...typed, [name]: parseDays(event.currentTarget.value) })}
     />
   );
   return (
     <Form
       submit={t(isShorter ? "compliance.request" : "common.save")}
       reason={isShorter ? "required" : undefined}
-      invalid={!preview.data}
+      invalid={!isValid || !preview.data}
       onSubmit={(reason) => calls.setRetention(target ?? "", periods, reason)}
     >
       {policy ? null : <TargetFields value={chosen} onChange={setChosen} />}
@@ -50,7 +56,7 @@ export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isS
           onChange={(event) => setInherits(event.currentTarget.checked)}
         />
       ) : null}
-      {target ? <Preview query={preview} target={target} /> : null}
+      {target && isValid ? <Preview query={preview} target={target} /> : null}
       {isShorter ? <span>{t(`compliance.retention.${isSoleAdmin ? "needs_self" : "needs_other"}`)}</span> : null}
     </Form>
   );
