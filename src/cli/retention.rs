@@ -205,7 +205,22 @@ fn set(client: &AdminClient, args: &SetArgs, output: &Output) -> Result<(), CliE
     } else {
         format!("{effect}\n{}", approval_hint(&approval))
     };
-    output.show(&json!({ "preview": preview, "approval": approval }), &done)
+    let overrides =
+        if ["channels", "direct"].contains(&target.as_str()) { overrides_note(client)? } else { String::new() };
+    output.show(&json!({ "preview": preview, "approval": approval }), &(done + &overrides))
+}
+
+/// Names the overrides, because a changed default does not reach them.
+fn overrides_note(client: &AdminClient) -> Result<String, CliError> {
+    let status = client.request_blocking(Method::GET, STATUS, None)?;
+    let overrides = items(&status["policies"]).iter().filter(|policy| policy["kind"] != policy["target"]);
+    let names =
+        Vec::from_iter(overrides.map(|policy| text(&policy[if policy["name"] == "" { "target" } else { "name" }])));
+    Ok(if names.is_empty() {
+        String::new()
+    } else {
+        format!("\nThese overrides keep their own periods, including pending ones: {}.", names.join(", "))
+    })
 }
 
 #[cfg(test)]

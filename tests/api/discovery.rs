@@ -190,7 +190,7 @@ async fn an_erased_person_is_gone_from_the_chat_and_stays_identifiable_under_a_h
     let (account, channel) = (format!("/users/{}", user.id), owner.channel("public", &[&user]).await);
     owner.api.patch(&account, 1, json!({"display_name": "zqname"})).await.expect(200);
     leave_traces(&owner, &user, &channel).await;
-    let hold = owner.api.post("/admin/holds", json!({"name": "Case", "channel_ids": [channel]})).await.expect(201);
+    let hold = owner.api.post("/admin/holds", json!({"name": "Case", "user_ids": [user.id]})).await.expect(201);
     let found = |export: Export| ["zqname", "👍", "zqtext", "zqfile", "zqother"].map(|word| export.contains(word));
     assert_eq!(found(server.export().await), [true; 5]);
 
@@ -206,7 +206,9 @@ async fn an_erased_person_is_gone_from_the_chat_and_stays_identifiable_under_a_h
     for change in [json!({"disabled": false}), json!({"display_name": "zqname"})] {
         owner.api.patch(&account, version, change).await.refused(409, "user_erased");
     }
-    let export = counsel.obtain(&server, &owner, &["--user", &user.id]).await;
+    let held = owner.api.get("/admin/holds").await.expect(200)["items"][0]["users"][0]["name"].take();
+    let username = held.as_str().unwrap().strip_prefix("zqname (").unwrap().trim_end_matches(')');
+    let export = counsel.obtain(&server, &owner, &["--user", username]).await;
     assert!(export.records("people").iter().any(|person| person["username"] == user.username));
     assert_eq!(found(export), [true; 5]);
 

@@ -33,7 +33,8 @@ async fn a_shorter_period_needs_a_second_person_seven_days_and_a_plausible_clock
     let preview = owner.api.post(&format!("{policy}/preview"), periods(2)).await.expect(200);
     assert_eq!([&preview["messages"], &preview["conversations"]], [2, 1]);
     let cancelled = owner.api.put(policy, periods(1)).await.expect(200)["approval"].take();
-    owner.api.put(policy, periods(0)).await.expect(200);
+    let set = server.command(&["retention", "set", "channels", "--delete-after", "never"]).run().await;
+    assert!(set.expect(0).stdout.contains("These overrides keep their own periods"), "{}", set.stdout);
     second.api.post(&decision(&cancelled), yes.clone()).await.refused(409, "approval_closed");
     let request = owner.api.put(policy, periods(2)).await.expect(200)["approval"].take();
     owner.api.post(&decision(&request), yes.clone()).await.refused(403, "approver_not_independent");

@@ -169,6 +169,7 @@ async fn signing_in_and_deleting_cure_a_full_disk() {
     writes(503).await;
     server.serves_on_full_disks().await;
     owner.api.patch(&format!("/users/{}", member.id), 1, json!({"disabled": true})).await.expect(200);
+    server.command(&["retention", "set", "channels", "--delete-after", "never"]).run().await.expect(0);
     owner.log_in_again().await.api.delete_version(&format!("{path}/1"), 1).await.expect(200);
     writes(201).await;
 

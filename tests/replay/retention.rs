@@ -44,7 +44,10 @@ pub(crate) fn actions(id: u64) -> [(&'static str, Command); 15] {
         ("retention_trim", Action::Trim(keys.clone()).into()),
         ("retention_finish", Action::Finish(Finish { scope: id, index: 4 }).into()),
         ("retention_discard", Action::Discard(keys).into()),
-        ("retention_preserve", Action::Preserve(Evidence { channel: id, rows: vec![Default::default()] }).into()),
+        (
+            "retention_preserve",
+            Action::Preserve(Evidence { channel: id, rows: vec![Default::default()], held_members: Vec::new() }).into(),
+        ),
         ("retention_write_off", Action::WriteOff(FilePlace { of: id, seq: 3, hash: vec![0xb3; 32].into() }).into()),
         ("retention_evict", Action::Evict(id).into()),
         ("retention_reinstate", Action::Reinstate(Manifest { entries: vec![entry] }).into()),

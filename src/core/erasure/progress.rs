@@ -14,7 +14,7 @@ pub struct ErasureProgress {
     /// When it was complete; 0: not yet.
     #[prost(uint64, tag = "3")]
     pub finished_ms: u64,
-    /// Present while evidence may refer to the person. Only e-discovery reads it.
+    /// Present while evidence may refer to the person. Only e-discovery and the list of holds read it.
     #[prost(message, optional, tag = "4")]
     pub identity: Option<FormerIdentity>,
 }

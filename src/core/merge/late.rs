@@ -25,6 +25,7 @@ use crate::keys::{Key, LookupHash, name_hash};
 use crate::limits;
 use crate::machine::Machine;
 use crate::refusal::{RefusalCode, RuleError};
+use crate::retention::commands::{Action, RetentionCommand};
 use crate::rows::{self, ChannelKind, ConflictKind, MemberRole, Role, Value};
 use crate::view::{View, ViewExt};
 
@@ -70,6 +71,7 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
             Ok(Reply::Done)
         }
         Command::NotePair(c) => note_pair(ctx, c),
+        Command::Retention(c) => retention(ctx, (**c).clone()),
         Command::OpenThread(_)
         | Command::React(_)
         | Command::PinMessage(_)
@@ -88,6 +90,19 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         Command::UpdatePair(_) | Command::Salvage(_) | Command::NoteRestore(_) => Ok(Reply::Done),
         other => machine.rule(ctx, other),
     }
+}
+
+/// A hold or policy applies to the conversation that stands for the one it names.
+fn retention(ctx: &mut Context<'_>, mut command: RetentionCommand) -> Ruled<Reply> {
+    let targets = match &mut command.action {
+        Some(Action::Hold(order)) => order.scope.channels.as_mut_slice(),
+        Some(Action::SetPolicy(change)) => std::slice::from_mut(&mut change.target),
+        _ => &mut [],
+    };
+    for target in targets {
+        *target = alias(ctx, ChannelId(*target))?.0;
+    }
+    crate::retention::run(ctx, &command)
 }
 
 /// Puts something on a message, wherever that stands here. A thread that both sides opened is the active's.

@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::gap::{AMBIGUOUS, Gap};
 use super::overlay::Overlay;
-use super::variant::{Item, Record, Variant, fingerprint, is_placeholder, no_change, subject};
+use super::variant::{Item, Record, Variant, fingerprint, is_placeholder, subject};
 use super::{Arrived, Offers, admit, encoded, inner, password_mark};
 use crate::assistants::commands::Action;
 use crate::chat::planned::scheduled;
@@ -180,12 +180,7 @@ impl<'a> Reading<'a> {
         }
         self.end.commit(&self.unexpired);
         // Node 0, so that no record has the same ID.
-        let header = Salvage {
-            tail: Some(term(last, u64::MAX - 1)),
-            hlc: last.hlc.0,
-            envelope: no_change(),
-            ..Salvage::default()
-        };
+        let header = Salvage { tail: Some(term(last, u64::MAX - 1)), hlc: last.hlc.0, ..Salvage::default() };
         let offers = Offers::find([self.fork, &self.end], header)?;
         Ok(Merge { offers, ..self.finish(term(last, u64::MAX))? })
     }

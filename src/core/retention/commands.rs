@@ -71,6 +71,9 @@ pub struct Evidence {
     /// The rows.
     #[prost(message, repeated, tag = "2")]
     pub rows: Vec<Preserved>,
+    /// Held people who were in the channel, which keeps it covered.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub held_members: Vec<u64>,
 }
 
 /// New periods for a target.

@@ -1,5 +1,6 @@
 //! Which evidence is covered: by the preservation period of its conversation, or by a hold.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::row::{Hold, Preserved};
@@ -13,6 +14,11 @@ use crate::view::View;
 /// The times by which evidence is covered. The one in the ID is right even if the sender's clock was behind.
 const fn times(row: &Preserved) -> [u64; 3] {
     [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)]
+}
+
+/// Whether a person is in a conversation, or has left it under a hold.
+fn has_been_member(view: &dyn View, channel: ChannelId, user: UserId) -> Read<bool> {
+    Ok(view.get(&Key::Member(channel, user))?.is_some() || view.get(&Key::HeldMember(channel, user))?.is_some())
 }
 
 /// The coverage of one conversation.
@@ -47,9 +53,7 @@ impl Coverage {
         for (_, hold) in all {
             let mut is_whole = hold.channels.binary_search(&channel.0).is_ok();
             for user in hold.users.iter().copied().map(UserId) {
-                is_whole = is_whole
-                    || view.get(&Key::Member(channel, user))?.is_some()
-                    || view.get(&Key::HeldMember(channel, user))?.is_some();
+                is_whole = is_whole || has_been_member(view, channel, user)?;
             }
             holds.push((hold, is_whole));
         }
@@ -81,11 +85,22 @@ impl Coverage {
         self.preserve_ms > 0 || self.may_hold(UserId(sender))
     }
 
-    /// Whether it may cover something that another does not.
-    pub(crate) fn exceeds(&self, other: &Self) -> bool {
-        let applies = |(hold, is_whole): &&(Arc<Hold>, bool)| *is_whole || !hold.users.is_empty();
-        self.preserve_ms > other.preserve_ms
-            || self.holds.iter().filter(applies).any(|hold| !other.holds.contains(hold))
+    /// The holds and the period that it has beyond an earlier coverage; `None` if they cover nothing here.
+    pub(crate) fn added_to(mut self, old: &Self) -> Option<Self> {
+        self.holds.retain(|hold| (hold.1 || !hold.0.users.is_empty()) && !old.holds.contains(hold));
+        if self.preserve_ms <= old.preserve_ms {
+            self.preserve_ms = 0;
+        }
+        (!self.is_empty()).then_some(self)
+    }
+
+    /// The held people through whom it covers the whole conversation.
+    pub(crate) fn held_members(&self, view: &dyn View, channel: ChannelId) -> Read<Vec<u64>> {
+        let mut found = BTreeSet::new();
+        for user in self.holds.iter().filter(|(_, is_whole)| *is_whole).flat_map(|(hold, _)| &hold.users) {
+            found.extend(has_been_member(view, channel, UserId(*user))?.then_some(*user));
+        }
+        Ok(Vec::from_iter(found))
     }
 
     /// When its preservation period ends; 0 without one.

@@ -93,7 +93,8 @@ pub(crate) fn store(
         slot = slot.wrapping_add(1);
     }
     row.files.iter().try_for_each(|file| files::refer(ctx, file))?;
-    ctx.changes.replace(Key::Preserved(channel, slot), None, Preserved { removed_ms: ctx.now_ms, ..row });
+    let removed_ms = if row.removed_ms > 0 { row.removed_ms } else { ctx.now_ms };
+    ctx.changes.replace(Key::Preserved(channel, slot), None, Preserved { removed_ms, ..row });
     Ok(update_state(ctx, |state| state.preserved += 1)?)
 }
 
@@ -218,9 +219,12 @@ fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -
 }
 
 /// Stores evidence from a diverged tail. Its files come with the tail's other files.
-pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, rows }: &Evidence) -> Ruled<()> {
+pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, rows, held_members }: &Evidence) -> Ruled<()> {
     let alias = ctx.changes.row::<Reference>(Key::ChannelAlias(ChannelId(*channel)))?;
     let channel = ChannelId(alias.map_or(*channel, |alias| alias.id));
+    for user in held_members {
+        ctx.changes.put(Key::HeldMember(channel, UserId(*user)), Reference { id: ctx.now_ms })?;
+    }
     rows.iter().try_for_each(|row| store(ctx, channel, row.clone(), &|_| Ok(true)))
 }
 

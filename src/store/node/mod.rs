@@ -260,8 +260,9 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
         return command.fits_the_reserve();
     }
     if let Some(Command::Retention(command)) = &envelope.command {
-        // Deletions go on while the disk is full, so holds must too.
-        return matches!(command.action, Some(holdfast_core::retention::commands::Action::Hold(_)));
+        use holdfast_core::retention::commands::Action;
+        // Deletions and notice periods go on while the disk is full, so holds and longer periods must too.
+        return matches!(command.action, Some(Action::Hold(_) | Action::SetPolicy(_)));
     }
     if let Some(Command::App(app)) = &envelope.command {
         return app.revokes() || app.signs_in();

@@ -2,13 +2,15 @@
 
 use std::cell::RefCell;
 
-use holdfast::core::command::{CreateChannel, Decision, OpenThread, RULES, RaiseRules, ResolveConflict};
+use holdfast::core::command::{
+    CreateChannel, Decision, OpenDirect, OpenThread, PutMember, RULES, RaiseRules, RemoveMember, ResolveConflict,
+};
 use holdfast::core::compliance::commands::{Action as Approval, ApprovalRequest};
 use holdfast::core::compliance::terms::Terms;
 use holdfast::core::limits::DAY_MS;
 use holdfast::core::retention::commands::{Action, HoldOrder, PolicyChange};
 use holdfast::core::retention::row::{Hold, HoldNote, RetentionPeriods};
-use holdfast::core::retention::{holds, jobs, scan};
+use holdfast::core::retention::{holds, jobs, policy, scan};
 use holdfast::core::scrub;
 use holdfast::core::view::ViewError;
 
@@ -26,11 +28,14 @@ impl Side {
             ..Default::default()
         }));
         let periods = Some(RetentionPeriods { delete_after_days: 5, preserve_days: 0 });
-        let terms = Terms::Retention(PolicyChange { target, periods });
-        let request = ApprovalRequest { subject: terms.subject().into(), reason: "x".into(), terms: Some(terms) };
-        let id = side.run_as(Actor::operator(), Approval::Request(request));
-        side.by_founder(Approval::Approve(id).into());
+        side.approve(Terms::Retention(PolicyChange { target, periods }));
         (side, target)
+    }
+
+    fn approve(&mut self, terms: Terms) {
+        let request = ApprovalRequest { subject: terms.subject().into(), reason: "x".into(), terms: Some(terms) };
+        let id = self.run_as(Actor::operator(), Approval::Request(request));
+        self.by_founder(Approval::Approve(id).into());
     }
 
     fn run_as(&mut self, actor: Actor, command: impl Into<Command>) -> u64 {
@@ -45,11 +50,12 @@ impl Side {
     }
 
     fn place_hold(&mut self, channel: u64) {
-        let (scope, note) = (
-            Hold { channels: vec![channel], ..Hold::default() },
-            HoldNote { name: "12".into(), ..HoldNote::default() },
-        );
-        self.by_founder(Action::Hold(HoldOrder { id: 0, scope, note }).into());
+        self.order_hold(0, Hold { channels: vec![channel], ..Hold::default() });
+    }
+
+    fn order_hold(&mut self, id: u64, scope: Hold) {
+        let note = HoldNote { name: "12".into(), ..HoldNote::default() };
+        self.by_founder(Action::Hold(HoldOrder { id, scope, note }).into());
     }
 
     /// An empty text deletes the message.
@@ -131,6 +137,53 @@ fn the_hold_of_a_tail_recovers_what_the_other_side_has_removed() {
     lost.extend(["deleted", "first"].map(String::from));
     assert_eq!(active.preserved(), lost);
     assert_eq!(active.shown(channel), ["edited", "stays"]);
+}
+
+#[test]
+fn a_tails_hold_on_a_person_covers_a_channel_that_they_left_on_the_other_side() {
+    let (mut active, channel) = Side::with_policy();
+    let user = *State::of(&active.node).users.iter().find(|(_, row)| row.username == "mia").unwrap().0;
+    active.by_founder(Command::PutMember(PutMember { channel, user, role: None }));
+    active.say(channel, "by another");
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.order_hold(0, Hold { users: vec![user], ..Hold::default() });
+    active.by_founder(Command::RemoveMember(RemoveMember { channel, user }));
+    active.expire_after(8);
+    propose(&mut active, &tail.plan(&fork, base));
+    active.expire_after(9);
+    assert_eq!(active.preserved(), ["by another"]);
+}
+
+#[test]
+fn a_tails_extension_recovers_the_evidence_of_a_hold_that_the_other_side_released() {
+    let (mut active, channel) = Side::with_policy();
+    active.place_hold(channel);
+    let hold = active.log.last().unwrap().id();
+    ["deleted", "expired"].iter().for_each(|text| active.say(channel, text));
+    active.change((channel, 1), "");
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.node.now_ms += DAY_MS;
+    tail.order_hold(hold, Hold::default());
+    active.approve(Terms::HoldRelease(hold));
+    active.expire_after(8);
+    assert!(active.preserved().is_empty());
+    propose(&mut active, &tail.plan(&fork, base));
+    active.expire_after(9);
+    assert_eq!(active.preserved(), ["deleted", "expired"]);
+}
+
+#[test]
+fn a_hold_and_a_policy_follow_a_conversation_that_both_sides_opened() {
+    let (mut active, _) = Side::with_policy();
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    let user = *State::of(&active.node).users.keys().last().unwrap();
+    let [kept, target] = [&mut active, &mut tail].map(|side| side.by_founder(Command::OpenDirect(OpenDirect { user })));
+    let periods = RetentionPeriods { delete_after_days: 0, preserve_days: 9 };
+    tail.place_hold(target);
+    tail.by_founder(Action::SetPolicy(PolicyChange { target, periods: Some(periods) }).into());
+    propose(&mut active, &tail.plan(&fork, base));
+    assert_eq!(holds::active(&active.node.view).unwrap()[0].1.channels, [kept]);
+    assert_eq!(policy::of_channel(&active.node.view, ChannelId(kept), active.node.now_ms).unwrap(), periods);
 }
 
 #[test]

@@ -6,6 +6,7 @@ use holdfast_api::extract::{Admin, Json, Place};
 use holdfast_api::{ApiError, App, Problem, expect_reply};
 use holdfast_core::chat::{Reply, senders};
 use holdfast_core::compliance::terms::Terms;
+use holdfast_core::erasure;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands::{Action, HoldOrder};
@@ -89,11 +90,23 @@ fn hold_sites(view: &dyn View, id: u64, hold: &Hold) -> Read<Vec<HoldSite>> {
     Ok(found)
 }
 
+/// An active hold keeps naming an erased person, with the username by which their evidence is requested.
+fn held_name(view: &dyn View, hold: &Hold, id: u64) -> Read<String> {
+    let user = UserId(id);
+    if !hold.released
+        && erasure::is_erased(view, user)?
+        && let Some(former) = erasure::identified(view, user)?
+    {
+        return Ok(format!("{} ({})", former.display_name, erasure::username(user)));
+    }
+    subjects::full_name(view, id)
+}
+
 impl LegalHold {
     fn of(view: &dyn View, id: u64, hold: &Hold) -> Read<Self> {
         let note = view.row::<HoldNote>(Key::HoldNote(id))?.unwrap_or_default();
         let channel = |id: &u64| Ok(HoldSubject { id: id.to_string(), name: subjects::channel_name(view, *id)? });
-        let user = |id: &u64| Ok(HoldSubject { id: id.to_string(), name: senders::name(view, UserId(*id))? });
+        let user = |id: &u64| Ok(HoldSubject { id: id.to_string(), name: held_name(view, hold, *id)? });
         Ok(Self {
             id: id.to_string(),
             name: note.name.clone(),

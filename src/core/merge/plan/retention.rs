@@ -22,7 +22,12 @@ impl Reading<'_> {
                 (Key::Preserved(channel, _), None, Some(Value::Preserved(row)))
                     if !is_purge || row.removal() != Removal::Expired =>
                 {
-                    let command = Action::Preserve(Evidence { channel: channel.0, rows: vec![(**row).clone()] }).into();
+                    let command = Action::Preserve(Evidence {
+                        channel: channel.0,
+                        rows: vec![(**row).clone()],
+                        held_members: Vec::new(),
+                    })
+                    .into();
                     self.drafts.push(Some(Draft {
                         header,
                         actor: Actor::system(),
