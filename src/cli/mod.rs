@@ -300,19 +300,23 @@ mod tests {
         visit(&Cli::command());
     }
 
-    /// The words of a shell's command line, up to a comment, a pipe or a redirection.
+    /// The words of a shell's command line, up to a comment, a pipe or a redirection. A placeholder for an ID becomes a number.
     fn words(line: &str) -> Vec<String> {
         let mut words = vec![String::new()];
-        let mut quoted = false;
+        let mut quote = None;
         for letter in line.chars() {
             match letter {
-                '\'' => quoted = !quoted,
-                '#' | '|' | '>' | '&' if !quoted && words.last().is_some_and(String::is_empty) => break,
-                ' ' if !quoted => words.push(String::new()),
+                '\'' | '"' if quote.is_none_or(|open| open == letter) => quote = quote.xor(Some(letter)),
+                '#' | '|' | '>' | '&' if quote.is_none() && words.last().is_some_and(String::is_empty) => break,
+                ' ' if quote.is_none() => words.push(String::new()),
                 other => words.last_mut().unwrap().push(other),
             }
         }
         words.retain(|word| !word.is_empty());
+        words
+            .iter_mut()
+            .filter(|word| ["ID", "REQUEST_ID"].contains(&word.as_str()))
+            .for_each(|word| *word = "7".to_owned());
         words
     }
 
