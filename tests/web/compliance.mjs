@@ -182,6 +182,7 @@ step("a member sees the rule, and expiry clears the open page and its storage", 
   await until("the clock to jump", async () => (await ask(people.olivia.token, "GET", "/admin/retention")).paused === "clock");
   await post(thread.id, "a recent reply");
   await post(id, "a recent quote", { quote_seq: 2 });
+  await sees(chat.locator("#messages .mk-quote"), "marigold notice");
   const notice = chat.locator('#messages article[data-seq="2"]');
   await notice.hover();
   await button(notice, en.marks.quote).click();

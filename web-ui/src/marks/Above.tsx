@@ -12,7 +12,7 @@ export function Above({ message }: { message: Message }) {
   const show = useShow();
   const { quote, forwarded, copy_of: reply } = message;
   const gone = t(quote?.expired ? "retention.expired" : "chat.deleted");
-  const text = quote?.deleted === false ? excerpt(quote.body) || quote.file : gone;
+  const text = quote && !quote.deleted ? excerpt(quote.body) || quote.file : gone;
   return (
     <>
       {quote && reply && quote.seq > 0 ? (

@@ -59,7 +59,8 @@ export function expireCopies(state: LiveState): LiveState {
 export function dropExpired(state: LiveState, channelId: string, beforeMs: number): LiveState {
   // A quote does not say how old it is.
   const isStale = (message: Message) =>
-    channelOf(message) === channelId && (message.created_ms < beforeMs || message.quote?.deleted === false);
+    channelOf(message) === channelId &&
+    (message.created_ms < beforeMs || Boolean(message.quote && !message.quote.deleted));
   const without = <Held>(all: Readonly<Record<string, Held>>, drops: (held: Held) => boolean) =>
     Object.fromEntries(Object.entries(all).filter(([, held]) => !drops(held)));
   return {

@@ -246,7 +246,7 @@ describe("expiry", () => {
 
   test("no copy keeps the text, and unaffected timelines stay", () => {
     const old = message(3, { body: "marigold" });
-    const quoting = message(9, { quote: { seq: 3, sender_id: "2", body: old.body, deleted: false } });
+    const quoting = message(9, { quote: { seq: 3, sender_id: "2", body: old.body } });
     const reply = { ...old, channel_id: "70", root: { channel_id: "7", seq: 3 } };
     let state = reduce.messagesSeen({ ...showing(quoting), roots: { 70: old } }, [quoting, reply]);
     state = reduce.pageFetched(state, "70", page([reply], 1, 3), "replace");
