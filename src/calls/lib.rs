@@ -1,0 +1,1 @@
+//! Calls: signalling, access and failover.

@@ -1,0 +1,1 @@
+//! The WebRTC media server of calls.
