@@ -11,6 +11,7 @@ import { needTexts, startI18n } from "./i18n";
 import { keepAppCached } from "./offline/register";
 import { ErrorBoundary } from "./ui/failure";
 import { followNewVersion } from "./ui/new-version";
+import { Overlay } from "./ui/overlay";
 import { resolveVariables, theme } from "./ui/theme";
 
 const loadChat = async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat"), needTexts("search")]))[0];
@@ -53,6 +54,7 @@ if (root) {
               signIn={embed?.TicketSignIn}
             />
           </ErrorBoundary>
+          <Overlay />
         </MantineProvider>
       </StrictMode>,
     );

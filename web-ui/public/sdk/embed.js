@@ -75,7 +75,7 @@
     frame = create("iframe", "flex:1;min-height:0;width:100%;border:0", {
       src: url,
       title: label,
-      allow: "clipboard-write; fullscreen",
+      allow: "clipboard-write; fullscreen; microphone; camera; display-capture; autoplay",
       // A refused frame fires this too. Only a message proves success.
       onload: () => hintAfter(4000),
     });

@@ -8,7 +8,7 @@ import type { IconName } from "./ui/icons";
 export const PAGE_GROUPS = {
   organisation: ["people", "channels", "files", "chat", "transfer"],
   access: ["security", "directories", "audit", "compliance"],
-  services: ["phones", "integrations", "assistants"],
+  services: ["phones", "calls", "integrations", "assistants"],
   operations: ["backups", "updates", "settings", "jobs", "logs", "support", "pair", "sites", "feed", "servers"],
 } as const;
 export type GroupName = keyof typeof PAGE_GROUPS;
@@ -61,6 +61,14 @@ export const PLACES: Record<PageName, Place> = {
     load: async () => {
       const files = import("../files/texts").then(({ ready }) => ready());
       return (await Promise.all([import("./screens/phones/Reach"), files, needTexts("setup")]))[0];
+    },
+  },
+  calls: {
+    icon: "call",
+    texts: "system",
+    load: async () => {
+      const texts = import("../voice-calls/texts").then(({ ready }) => ready());
+      return (await Promise.all([import("./screens/voice-calls/Calls"), texts]))[0];
     },
   },
   integrations: {

@@ -25,6 +25,7 @@ import { Picture } from "../ui/Avatar";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { lazyPart } from "../ui/part";
+import { CallButton } from "../voice-calls/entries";
 import { ArchiveNotice } from "./ArchiveNotice";
 import { Avatar } from "./Avatar";
 import { Composer } from "./Composer";
@@ -200,6 +201,7 @@ function Header({ entry, title }: { entry: ChannelEntry; title: string }) {
           </span>
         ) : null}
       </div>
+      <CallButton entry={entry} />
       {marks ? <marks.PinsButton channelId={entry.channel.id} /> : null}
       {direct || isEmbedded ? null : (
         <UnstyledButton

@@ -12,6 +12,7 @@ import { callCount, directPeer, expiredCount, isAmongPeople, unreadCount } from 
 import { Picture } from "../ui/Avatar";
 import { Icon } from "../ui/icons";
 import { useToday } from "../ui/today";
+import { CallMark } from "../voice-calls/entries";
 import { Avatar } from "./Avatar";
 import { excerpt, lineOf } from "./excerpt";
 import { channelIcon, useNames } from "./names";
@@ -95,6 +96,7 @@ export function ConversationRow({ entry, title, active, tall, inView, tabbed }: 
       </span>
       {people && peer !== null ? <people.StatusSign id={peer} /> : null}
       {online ? <VisuallyHidden>{t("nav.online")}</VisuallyHidden> : null}
+      <CallMark channelId={entry.channel.id} />
       <span className="ch-row-end">
         {draft && !tall ? <span className="ch-draft">{t("nav.draft")}</span> : null}
         {tall && entry.channel.last_ms > 0 ? (

@@ -20,6 +20,9 @@ import { pollOf } from "../store/polls";
 import { useThreads } from "../threads/load";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
+import { callList, findCall } from "../voice-calls/list";
+import { useVoiceCalls } from "../voice-calls/load";
+import { callRecordOf } from "../voice-calls/message";
 import { Avatar } from "./Avatar";
 import { callsOf, type Mentioning } from "./calls";
 import { linkChannels } from "./channel-links";
@@ -56,6 +59,15 @@ function ExpiredRow({ message }: { message: Message }) {
   );
 }
 
+/** What is shown in place of the text of a call, a transcript or a notice. */
+function useSpecialContent(message: Message): ReactNode {
+  const forward = useForward();
+  const record = callRecordOf(message);
+  const voiceCalls = useVoiceCalls(record !== null);
+  if (record && voiceCalls) return <voiceCalls.CallCard message={message} record={record} />;
+  return forward && (message.transcript || message.added) ? <forward.Content message={message} /> : null;
+}
+
 function FullRow({ message, grouped, marked, editing, onEdit }: Props) {
   const { t } = useTranslation();
   const store = useStore();
@@ -81,7 +93,8 @@ function FullRow({ message, grouped, marked, editing, onEdit }: Props) {
   useEffect(() => {
     if (heldSites()?.resumesEdit(message.id)) onEdit(message.seq);
   }, [message.id, message.seq, onEdit]);
-  const content = forward && (message.transcript || message.added) ? <forward.Content message={message} /> : null;
+  const content = useSpecialContent(message);
+  const isLiveCall = callList.usePart(() => findCall(message.id) !== undefined);
   return (
     <article
       ref={row}
@@ -147,7 +160,7 @@ function FullRow({ message, grouped, marked, editing, onEdit }: Props) {
         <Confirm
           opened={deleting}
           title={own ? t("chat.delete_title") : t("chat.delete_other_title", { name })}
-          text={t(own ? "chat.delete_hint" : "chat.delete_other_hint")}
+          text={t(isLiveCall ? "call.delete_hint" : own ? "chat.delete_hint" : "chat.delete_other_hint")}
           confirm={t("chat.delete")}
           onClose={() => setDeleting(false)}
           // The button that opened the question is gone with the message.

@@ -7,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import { useFind } from "../search/find";
 import { Trail } from "../search/Trail";
 import { heldSites } from "../sites/load";
+import { CallArea } from "../voice-calls/entries";
 import { BottomBar } from "./BottomBar";
 import { ConversationKeys } from "./ConversationKeys";
 import { useChannelLinks } from "./channel-links";
@@ -39,6 +40,7 @@ export function Shell() {
       <NavContext value={nav}>
         {pane ? null : <ConversationKeys />}
         <main className="ch-main ch-first">
+          <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
           {pane ? <Pane name={pane} /> : <Sidebar />}
@@ -58,6 +60,7 @@ export function Shell() {
         {narrow ? null : <Sidebar />}
         {pane ? <Pane name={pane} /> : null}
         <div className="ch-main">
+          <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
           {q && !dialog ? <Trail question={q} /> : null}

@@ -1,6 +1,7 @@
 // A message on one line without its marks, for lists and pop-ups.
 import type { TFunction } from "i18next";
 import type { Message, Notification } from "../api/types";
+import { callRecordOf } from "../voice-calls/message";
 
 const CHARS_MAX = 200;
 /** A word consumes the mark that follows it, so that mark opens no emphasis: `snake_case_name`. */
@@ -8,7 +9,7 @@ const WORD_OR_EMPHASIS = /[\p{L}\p{N}]+[*_]?|([*_])(\S(?:.*?\S)??)\1(?![\p{L}\p{
 
 /** What was said, or that something was sent without a word. */
 export function lineOf(
-  message: Pick<Message, "body" | "files" | "transcript" | "added" | "expired">,
+  message: Pick<Message, "body" | "files" | "transcript" | "added" | "expired" | "data" | "forwarded">,
   t: TFunction,
 ): string {
   const { body, files } = message;
@@ -16,6 +17,7 @@ export function lineOf(
   // Their bodies are in the sender's language, for programs.
   if (message.transcript) return t("chat.sent_transcript");
   if (message.added) return t("chat.added_people");
+  if (callRecordOf(message)) return t("call.line");
   if (body || !files) return excerpt(body);
   const pictures = files.every((file) => file.media_type.startsWith("image/"));
   return t(pictures ? "chat.sent_pictures" : "chat.sent_files", { count: files.length });

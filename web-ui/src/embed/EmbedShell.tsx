@@ -8,6 +8,7 @@ import { usePage } from "../chat/page";
 import { usePeople } from "../people/load";
 import { heldSites } from "../sites/load";
 import { useEarlyClick } from "../ui/later";
+import { CallArea } from "../voice-calls/entries";
 import { mayTakeFocus } from "./focus";
 import { listenToParent, tellParent } from "./parent";
 import { useUnreadReport } from "./unread";
@@ -30,6 +31,7 @@ export function EmbedShell() {
     <NavContext value={nav}>
       <div className="ch-shell">
         <div className="ch-main">
+          <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
           <Outlet />

@@ -7,6 +7,7 @@ import { clustered } from "../api/position";
 import { embedOptions } from "../embed/mode";
 import type backups from "./locales/en.backups.json";
 import type buttons from "./locales/en.buttons.json";
+import type calls from "./locales/en.calls.json";
 import type cards from "./locales/en.cards.json";
 import type chat from "./locales/en.chat.json";
 import type cluster from "./locales/en.cluster.json";
@@ -61,6 +62,7 @@ declare module "i18next" {
       translation: typeof start &
         typeof setup &
         typeof chat &
+        typeof calls &
         typeof cards &
         typeof contacts &
         typeof groups &

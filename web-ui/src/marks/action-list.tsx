@@ -21,6 +21,7 @@ import { pollOf } from "../store/polls";
 import { isEditable, may } from "../store/state";
 import { copyText } from "../ui/feedback";
 import { Icon as Common, Drawing, type IconName } from "../ui/icons";
+import { callRecordOf } from "../voice-calls/message";
 import type { DialogName } from "./ActionDialog";
 import { useMayReply } from "./announcements";
 import { Icon } from "./icons";
@@ -103,7 +104,7 @@ export function useActionList({ message, entry, marking, onDialog, onEdit, onDel
     },
     isEditable(message, meId) &&
       !archived && { label: t("chat.edit"), icon: icon("edit"), key: "edit", inToolbar: true, run: onEdit },
-    !isEmbedded && !pollOf(message) && dialog("forward", t("marks.forward"), "send"),
+    !isEmbedded && !pollOf(message) && !callRecordOf(message) && dialog("forward", t("marks.forward"), "send"),
     !isEmbedded && { label: t("marks.select"), icon: icon("check"), run: () => startSelection(message) },
     !isEmbedded && planned && dialog("remind", t("planned.remind"), "bell"),
     message.body !== "" && { label: t("chat.copy_text"), icon: icon("copy"), run: () => void copyText(message.body) },

@@ -6,12 +6,13 @@ export const PARTS = import.meta.glob([
   "../{buttons,exports,highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
   "../files/{lists,preview}/index.ts",
   "../slash/held.ts",
+  "../voice-calls/index.ts",
   "../chat/Aspects.tsx",
   "../chat/dialogs/{BrowseChannels,CreateChannel,Invite,NewDirect,Preferences}.tsx",
   "../login/PasswordGate.tsx",
   "../i18n/locales/{en,zh-CN}.json",
   "../i18n/locales/*.{cards,chat,contacts,entry,factor,files,forward,groups,helpdesk,listed,marks,moderation,phones}.json",
-  "../i18n/locales/*.{buttons,exports,planned,polls,replies,search,sidebar,slash,threads,webhooks,writing}.json",
+  "../i18n/locales/*.{buttons,calls,exports,planned,polls,replies,search,sidebar,slash,threads,webhooks,writing}.json",
 ]);
 
 /** One at a time, which leaves the connection to the chat. */

@@ -27,6 +27,9 @@ import { loadSidebar } from "../sidebar/load";
 import { heldSites, loadSites } from "../sites/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
+import { refreshCalls, resetCalls } from "../voice-calls/list";
+import { loadVoiceCalls, notifyVoiceCalls } from "../voice-calls/load";
+import { callRecordOf } from "../voice-calls/message";
 import { loadBeside, saveBeside } from "./beside";
 import { dropExpired, expireCopies, expireImported } from "./copies";
 import { dropExpiredQuotes } from "./expired-quotes";
@@ -171,6 +174,7 @@ export class LiveStore {
         if (event.event === "message.created") this.needUsers([event.message.sender_id]);
         notifyAssistants(event);
         this.notifications.hear(event);
+        notifyVoiceCalls(event, this.state);
       },
       onStatus: (status, retryAtMs) => {
         const wasOnline = this.state.link.everOnline;
@@ -205,6 +209,7 @@ export class LiveStore {
     document.removeEventListener("visibilitychange", nameWatched);
     this.hub?.stop();
     resetAssistants();
+    resetCalls();
     this.notifications.stop();
     this.uploader?.then((uploads) => uploads.stop());
   }
@@ -283,6 +288,7 @@ export class LiveStore {
     if (page.items.some((message) => message.transcript || message.added)) await loadForward().catch(() => undefined);
     if (page.items.some((message) => message.automatic)) await loadAssistants();
     if (page.items.some(rawActions)) await loadButtons().catch(() => undefined);
+    if (page.items.some(callRecordOf)) await loadVoiceCalls().catch(() => undefined);
     if (page.items.some(pollOf)) await loadPolls().catch(() => undefined);
     if (page.items.some((message) => message.thread)) await loadThreads().catch(() => undefined);
     if (page.items.some(({ body }) => body.includes("/c/")))
@@ -601,6 +607,7 @@ export class LiveStore {
   private fetchPresence(): void {
     this.notifications.catchUp();
     void refreshAssistants();
+    void refreshCalls();
     withPart(loadPlanned, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));
     withPart(loadDrafts, ({ refresh }) => refresh(this).catch(() => undefined));

@@ -3,6 +3,7 @@
 import type { ChannelEntry, May, Message, Notification, Poll, PollState, Settings, Sidebar, User } from "../api/types";
 import type { LinkStatus } from "../realtime/socket";
 import type { ItemOrigin } from "../sites/refs";
+import { callRecordOf } from "../voice-calls/message";
 import { isPersonal, isPlan } from "./notifications";
 import { pollOf } from "./polls";
 import type { Timeline } from "./timeline";
@@ -264,7 +265,12 @@ export const isWrittenBy = (message: Message, userId: string): boolean =>
 
 /** Whether this user wrote the message and it still has its text: forwarded messages and notices cannot be edited. */
 export const isEditable = (message: Message, meId: string): boolean =>
-  isWrittenBy(message, meId) && message.deleted_ms == null && !message.forwarded && !message.added && !pollOf(message);
+  isWrittenBy(message, meId) &&
+  message.deleted_ms == null &&
+  !message.forwarded &&
+  !message.added &&
+  !pollOf(message) &&
+  !callRecordOf(message);
 
 export function isAdmin(user: User): boolean {
   return user.role === "admin" || user.role === "owner";

@@ -55,7 +55,9 @@ function reload(): void {
 }
 
 const watch = { pauseMs: CHECK_MS_MAX, checkedMs: Date.now(), inputMs: 0, isComposing: false, isUrgent: false };
-let isBusy = (_isUrgent: boolean): boolean => [...document.querySelectorAll("input")].some(({ value }) => value);
+let isBusy = (_isUrgent: boolean): boolean =>
+  document.querySelector("[data-unkept]") !== null ||
+  [...document.querySelectorAll("input")].some(({ value }) => value);
 
 /** Checks soon, and then at growing intervals: a node hands its pages over before it restarts. */
 export function expectNewVersion(): void {
@@ -92,7 +94,7 @@ export function followNewVersion(): void {
   setInterval(() => tick().catch(() => undefined), TICK_MS);
 }
 
-/** Says when a reload would lose something. Without it, that is while any input has a value. */
+/** Says when a reload would lose something. Without it, that is while any input has a value, or an element has `data-unkept`. */
 export function useReloadGuard(guard: typeof isBusy): void {
   useEffect(() => {
     const before = isBusy;

@@ -23,17 +23,20 @@ import { useErrorText } from "../../ui/error-text";
 import { ErrorNote, Loading } from "../../ui/feedback";
 import { Icon } from "../../ui/icons";
 import { partOf } from "../../ui/part";
+import { callList } from "../../voice-calls/list";
 import { useWriting } from "../../writing/load";
 import { NoticePreferences } from "../notices/NoticePreferences";
 import { useServer } from "../server";
 
 const useExports = partOf(() => import("../../exports"));
+const useVoiceCalls = partOf(() => import("../../voice-calls"));
 
 export default function Preferences() {
   const { t } = useTranslation();
   const writing = useWriting();
   const people = usePeople();
   const me = useLive((state) => state.me);
+  const hasCalls = callList.usePart((list) => list?.enabled);
   const zone = useLive((state) => state.settings.time_zone);
   return (
     <Tabs defaultValue="profile" keepMounted={false}>
@@ -41,6 +44,7 @@ export default function Preferences() {
         <Tabs.Tab value="profile">{t("prefs.profile")}</Tabs.Tab>
         {writing ? <Tabs.Tab value="messages">{t("writing.tab")}</Tabs.Tab> : null}
         <Tabs.Tab value="notices">{t("prefs.notices")}</Tabs.Tab>
+        {hasCalls ? <Tabs.Tab value="calls">{t("call.tab")}</Tabs.Tab> : null}
         <Tabs.Tab value="security">{t("prefs.security")}</Tabs.Tab>
         <Tabs.Tab value="sessions">{t("prefs.sessions")}</Tabs.Tab>
       </Tabs.List>
@@ -56,6 +60,9 @@ export default function Preferences() {
       </Tabs.Panel>
       <Tabs.Panel value="notices">
         <NoticePreferences />
+      </Tabs.Panel>
+      <Tabs.Panel value="calls">
+        <Calls />
       </Tabs.Panel>
       <Tabs.Panel value="security">
         <Security />
@@ -188,6 +195,11 @@ function Appearance() {
 function Export() {
   const [part, until] = useExports();
   return part ? <part.OwnExport /> : until;
+}
+
+function Calls() {
+  const [part, until] = useVoiceCalls();
+  return part ? <part.CallPreferences /> : until;
 }
 
 function Security() {

@@ -104,6 +104,8 @@ export const ACTS = {
     "resend",
     "drill",
   ],
+  calls: ["update"],
+  call: ["remove_participant"],
   feed: ["update", "token"],
   update: ["begin", "done", "failed", "went_back", "accept", "back"],
   conflict: ["record", "resolve"],

@@ -1,0 +1,161 @@
+// The calls that ring. They never take the focus, so a key that is being typed cannot answer one.
+import { Button, Portal } from "@mantine/core";
+import { useDocumentVisibility } from "@mantine/hooks";
+import { useQuery } from "@tanstack/react-query";
+import { useParams } from "@tanstack/react-router";
+import { useEffect, useReducer } from "react";
+import { useTranslation } from "react-i18next";
+import type { ChannelEntry } from "../api/types";
+import { Avatar } from "../chat/Avatar";
+import { useEntry, useNames, useTitles } from "../chat/names";
+import { popupState } from "../chat/notices/popups";
+import { isQuiet } from "../chat/notices/rules";
+import { useNoticeSettings } from "../chat/notices/settings";
+import { useGo } from "../chat/router";
+import { isEmbedded } from "../embed/mode";
+import { useLive } from "../store/live";
+import mark from "../ui/mark.svg";
+import { enterCall, silence, silenced } from "./current";
+import { useMayStartCall } from "./entries";
+import { Icon } from "./icons";
+import { type Call, callList } from "./list";
+import { joinedChannel } from "./load";
+import { callSettings } from "./media/devices";
+import { startTone } from "./media/tones";
+import { type CallSite, declineCall, locateCall } from "./requests";
+
+/** Whether a moment is still to come. Renders again when it has passed. */
+export function useIsBefore(momentMs: number): boolean {
+  const [, render] = useReducer((count: number) => count + 1, 0);
+  const leftMs = momentMs - Date.now();
+  useEffect(() => {
+    if (leftMs <= 0) return;
+    const timer = setTimeout(render, leftMs);
+    return () => clearTimeout(timer);
+  });
+  return leftMs > 0;
+}
+
+export function IncomingCalls() {
+  const meId = useLive((state) => state.me.id);
+  const { channelId: openId } = useParams({ strict: false });
+  const joinedId = joinedChannel.use();
+  const silent = silenced.use();
+  const calls = (callList.use()?.items ?? []).filter(
+    ({ id, channel_id, joined, declined }) =>
+      ![...joined, ...declined].includes(meId) &&
+      !silent.includes(id) &&
+      channel_id !== joinedId &&
+      (!isEmbedded || channel_id === openId),
+  );
+  return (
+    <Portal>
+      <div className="vc-incoming" data-in-call={joinedId !== null || undefined}>
+        {calls.map((call) => (
+          <IncomingCall key={call.id} call={call} />
+        ))}
+      </div>
+    </Portal>
+  );
+}
+
+function IncomingCall({ call }: { call: Call }) {
+  const { t } = useTranslation();
+  const name = useNames()(call.started_by);
+  const titles = useTitles();
+  const entry = useEntry(call.channel_id);
+  const rings = useIsBefore(call.ringUntilMs ?? 0);
+  const site = useQuery({
+    queryKey: ["call-site", call.id],
+    queryFn: () => locateCall(call),
+    enabled: rings,
+    retry: 1,
+  });
+  if (!entry || !rings || site.isPending) return null;
+  const text =
+    entry.channel.kind === "direct"
+      ? t("calls.ring.direct", { name })
+      : t("calls.ring.group", { name, conversation: titles(entry) });
+  return (
+    <section className="vc-ring" aria-label={t("calls.ring.title")}>
+      <div className="hf-row" role="alert">
+        <Avatar id={call.started_by} name={name} size={44} />
+        <strong>{text}</strong>
+      </div>
+      {site.data ? (
+        <Ringing call={call} entry={entry} site={site.data} text={text} />
+      ) : (
+        <Unreachable call={call} entry={entry} />
+      )}
+    </section>
+  );
+}
+
+interface Props {
+  call: Call;
+  entry: ChannelEntry;
+}
+
+function Ringing({ call, entry, site, text }: Props & { site: CallSite; text: string }) {
+  const { t } = useTranslation();
+  const go = useGo();
+  const isInCall = joinedChannel.use() !== null;
+  useRingAlerts(call, text, isInCall);
+  const decline = () => {
+    silence(call.id);
+    // If this fails, the call rings out on the other devices.
+    declineCall(call, site).catch(() => undefined);
+  };
+  const answer = () => {
+    enterCall(entry, { call });
+    go.channel(call.channel_id);
+  };
+  return (
+    <>
+      {isInCall ? <p>{t("calls.ring.leaves_current")}</p> : null}
+      <div className="vc-answers">
+        <Button color="red" leftSection={<Icon name="hang_up" />} onClick={decline}>
+          {t("calls.ring.decline")}
+        </Button>
+        <Button leftSection={<Icon name="call" />} onClick={answer}>
+          {t("calls.ring.answer")}
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function Unreachable({ call, entry }: Props) {
+  const { t } = useTranslation();
+  const mayStart = useMayStartCall(entry);
+  return (
+    <>
+      <p>{t("calls.ring.unreachable", { site: call.site_name ?? call.site })}</p>
+      <div className="vc-answers">
+        <Button variant="default" onClick={() => silence(call.id)}>
+          {t("common.close")}
+        </Button>
+        {mayStart ? (
+          <Button onClick={() => enterCall(entry, { replaces: call.id })}>{t("calls.start_here")}</Button>
+        ) : null}
+      </div>
+    </>
+  );
+}
+
+/** The ringtone, and a system notification while the page is hidden. */
+function useRingAlerts({ id, channel_id }: Call, text: string, isInCall: boolean): void {
+  const notices = useNoticeSettings();
+  const mayAlert = !isQuiet(notices, new Date());
+  const sounds = callSettings.use().ringtone && mayAlert;
+  const notifies = useDocumentVisibility() === "hidden" && mayAlert && notices.popups && popupState() === "allowed";
+  useEffect(() => (sounds ? startTone(isInCall ? "waiting" : "ring", id) : undefined), [sounds, isInCall, id]);
+  useEffect(() => {
+    if (!notifies) return;
+    // The tag replaces the notification of the call's message, and those of other tabs.
+    const options = { icon: mark, tag: `holdfast.${channel_id}`, requireInteraction: true, renotify: true };
+    const notification = new Notification(text, options);
+    notification.onclick = () => window.focus();
+    return () => notification.close();
+  }, [notifies, text, channel_id]);
+}

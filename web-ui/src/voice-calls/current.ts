@@ -1,0 +1,63 @@
+// The one call that this tab is in, and how the last one ended.
+import { subscribeToken } from "../api/session";
+import type { ChannelEntry } from "../api/types";
+import { keyIn } from "../chat/keys";
+import { may } from "../store/state";
+import { shared } from "../ui/shared";
+import type { Problem } from "./link/frames";
+import { hasWebRtc } from "./link/peer";
+import { joinedChannel } from "./load";
+import { CallSession, type EnterOptions } from "./session";
+
+export interface Ending {
+  problem: Problem;
+  channelId: string;
+  callId?: string | undefined;
+}
+
+export const currentSession = shared<CallSession | null>(null);
+export const lastEnding = shared<Ending | null>(null);
+/** The calls that no longer ring in this tab, whatever the server says. */
+export const silenced = shared<readonly string[]>([]);
+
+export const silence = (callId: string): void => silenced.put([...silenced.get(), callId]);
+
+const confirmUnload = (event: BeforeUnloadEvent) => {
+  event.preventDefault();
+  // Chromium before 119 ignores `preventDefault`.
+  event.returnValue = true;
+};
+
+function setSession(session: CallSession | null): void {
+  currentSession.put(session);
+  joinedChannel.put(session?.channelId ?? null);
+  if (session) window.addEventListener("beforeunload", confirmUnload);
+  else window.removeEventListener("beforeunload", confirmUnload);
+}
+
+/** Starts or joins a conversation's call, and leaves any other. */
+export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void {
+  const channelId = entry.channel.id;
+  currentSession.get()?.hangUp();
+  if (options.call) silence(options.call.id);
+  lastEnding.put(hasWebRtc() ? null : { problem: { code: "no_webrtc" }, channelId });
+  if (!hasWebRtc()) return;
+  const session: CallSession = new CallSession(channelId, (problem) => {
+    setSession(null);
+    if (problem) lastEnding.put({ problem, channelId, callId: session.state.get().call?.id });
+  });
+  setSession(session);
+  void session.enter(options, may(entry, "write"));
+}
+
+subscribeToken(() => {
+  currentSession.get()?.hangUp();
+  lastEnding.put(null);
+});
+
+window.addEventListener("keydown", (event) => {
+  const session = currentSession.get();
+  if (!session || keyIn("call", event) !== "mute") return;
+  event.preventDefault();
+  if (!event.repeat) session.toggle("muted");
+});

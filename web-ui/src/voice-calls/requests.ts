@@ -1,0 +1,70 @@
+// The HTTP requests of calls. Those about a call go to its site, which may not be the page's.
+import { http, unwrap } from "../api/client";
+import { ApiError, networkError, problemToError } from "../api/errors";
+import { PROBE_TIMEOUT_MS } from "../api/node-probe";
+import { candidates } from "../api/nodes";
+import { getToken } from "../api/session";
+import { currentSite } from "../api/site";
+import { askSite } from "../sites/probe";
+import type { CallNode } from "./link/frames";
+import { type Call, type CallList, callList, fetchCalls } from "./list";
+
+export const SITE_UNREACHABLE = "call_site_unreachable";
+
+/** Where a call is hosted. Unlike `Call.site`, it stays valid when the page moves. */
+export interface CallSite {
+  /** Null without sites. */
+  number: number | null;
+  addresses: string[];
+  nodes: CallNode[];
+}
+
+export const pageSite = (): CallSite => ({
+  number: currentSite(),
+  addresses: candidates(),
+  nodes: callList.get()?.nodes ?? [],
+});
+
+/** Throws ApiError if the call's site does not answer this browser, or does not accept its session. */
+export async function locateCall(call: Call): Promise<CallSite> {
+  const { site } = call;
+  if (site == null) return pageSite();
+  const detailed = call.site_addresses ? call : (await fetchCalls()).items.find(({ id }) => id === call.id);
+  if (!detailed?.site_addresses) throw new ApiError({ code: "call_ended" });
+  const probes = detailed.site_addresses.map(async (address, _, all) => {
+    const list = await askSite<CallList>({ address, site }, "/calls");
+    return list ? { number: site, addresses: [...new Set([address, ...all])], nodes: list.nodes } : Promise.reject();
+  });
+  return Promise.any(probes).catch(() => Promise.reject(new ApiError({ code: SITE_UNREACHABLE })));
+}
+
+async function requestAt({ number, addresses }: CallSite, method: string, path: string): Promise<void> {
+  const headers = { authorization: `Bearer ${getToken()}`, "holdfast-site": String(number) };
+  let failure = new ApiError({ code: SITE_UNREACHABLE });
+  for (const address of addresses) {
+    const options = { method, headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) };
+    const answer = await fetch(`${address}/api/v1${path}`, options).catch(networkError);
+    if (answer instanceof ApiError) continue;
+    if (answer.ok) return;
+    failure = problemToError(answer.status, await answer.json().catch(() => null), answer.headers);
+    if (!failure.retryable) break;
+  }
+  throw failure;
+}
+
+/** Gives the call in progress if there is one. `replaces` names a call whose site cannot be reached. */
+export const startCall = (channel_id: string, replaces?: string): Promise<Call> =>
+  unwrap(http.POST("/api/v1/channels/{channel_id}/calls", { params: { path: { channel_id } }, body: { replaces } }));
+
+export async function declineCall({ channel_id, id }: Call, site: CallSite): Promise<void> {
+  if (site.number !== currentSite()) return requestAt(site, "POST", `/channels/${channel_id}/calls/${id}/decline`);
+  const params = { path: { channel_id, call_id: id } };
+  await unwrap(http.POST("/api/v1/channels/{channel_id}/calls/{call_id}/decline", { params }));
+}
+
+export async function removeParticipant({ channel_id, id }: Call, site: CallSite, user_id: string): Promise<void> {
+  if (site.number !== currentSite())
+    return requestAt(site, "DELETE", `/channels/${channel_id}/calls/${id}/participants/${user_id}`);
+  const params = { path: { channel_id, call_id: id, user_id } };
+  await unwrap(http.DELETE("/api/v1/channels/{channel_id}/calls/{call_id}/participants/{user_id}", { params }));
+}
