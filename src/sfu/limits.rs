@@ -1,0 +1,65 @@
+//! The bounds and timings of the media server.
+
+use std::time::Duration;
+
+/// Commands and TCP packets that wait for the media thread.
+pub(crate) const INBOX_MAX: usize = 1_024;
+/// The least time between two rounds of the media thread, so that one wake-up handles many packets.
+pub(crate) const ROUND: Duration = Duration::from_millis(1);
+/// Reads of the UDP socket in one round, so that a flood cannot starve timers and commands.
+pub(crate) const READS_PER_ROUND_MAX: usize = 1_024;
+/// Between two updates of participant lists and video slots.
+pub(crate) const TICK: Duration = Duration::from_millis(100);
+/// A connection without a packet for so long ends. Browsers send a consent check about every 5 s (RFC 7675).
+pub(crate) const SILENCE_MAX: Duration = Duration::from_secs(15);
+/// Address pairs of one connection.
+pub(crate) const PATHS_MAX: usize = 64;
+/// Timer steps of one connection in one round.
+pub(crate) const STEPS_MAX: usize = 256;
+
+/// The UDP socket's buffers. The kernel caps them at `net.core.rmem_max` and `wmem_max`.
+pub(crate) const UDP_BUFFER_BYTES: usize = 4 << 20;
+/// A TCP socket's send buffer. Voice waits behind whatever is in it.
+pub(crate) const TCP_BUFFER_BYTES: usize = 64 << 10;
+/// Packets that wait for one TCP socket. Video is dropped from half of that on.
+pub(crate) const TCP_QUEUE_MAX: usize = 256;
+/// How long a TCP connection may take to present its ICE credentials.
+pub(crate) const TCP_HELLO_MAX: Duration = Duration::from_secs(5);
+
+/// In a larger room than this, a microphone below [`AUDIBLE_DBOV`] is not forwarded.
+pub(crate) const UNGATED_ROOM_MAX: usize = 4;
+/// The level of background noise.
+pub(crate) const AUDIBLE_DBOV: f32 = -62.0;
+/// From this level on, a participant is shown as speaking.
+pub(crate) const SPEAKING_DBOV: f32 = -45.0;
+/// A shorter pause does not end that.
+pub(crate) const SPEAKING_PAUSE: Duration = Duration::from_millis(600);
+/// How fast a peak level fades.
+pub(crate) const FADE_DB_PER_SECOND: f32 = 25.0;
+/// How much louder a voice must be to take another's slot.
+pub(crate) const LOUDER_DB: f32 = 6.0;
+/// A microphone above this rate is dropped. Browsers send about 50 kbit/s with headers.
+pub(crate) const VOICE_BPS_MAX: u64 = 256_000;
+/// The largest Opus packet that fits in one datagram.
+pub(crate) const VOICE_BYTES_MAX: usize = 1_000;
+/// The IP, UDP, RTP and SRTP overhead of a packet.
+pub(crate) const HEADER_BYTES: usize = 64;
+
+/// The assumed bandwidth of a receiver until it is measured.
+pub(crate) const INITIAL_BPS: u64 = 1_000_000;
+/// The part of an estimate that video leaves unused, for voices that begin.
+pub(crate) const VOICE_RESERVE_BPS: u64 = 50_000;
+/// The bandwidth to probe for while a screen is shared. A still screen sends little until it scrolls.
+pub(crate) const SCREEN_PROBE_BPS: u64 = 4_000_000;
+/// The bandwidth to probe for at most.
+pub(crate) const PROBE_BPS_MAX: u64 = 10_000_000;
+/// With more cameras than this, only the last speaker's gets the high layer.
+pub(crate) const LARGE_TILES_MAX: usize = 4;
+/// A camera layer without a frame for so long has been turned off by its sender.
+pub(crate) const LAYER_SILENCE_MAX: Duration = Duration::from_millis(2_500);
+/// The least time between two keyframe requests for one layer.
+pub(crate) const KEYFRAME_INTERVAL: Duration = Duration::from_millis(700);
+/// Video that may wait for a receiver. Beyond 2 s, str0m sends faster than the estimate.
+pub(crate) const BACKLOG_SECONDS_MAX: u64 = 2;
+/// After a receiver's video was reduced, it is not raised for so long. Each step costs a keyframe, which everyone receives.
+pub(crate) const RAISE_PAUSE: Duration = Duration::from_secs(3);

@@ -1,0 +1,120 @@
+//! The participants of one call.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+use std::time::Instant;
+
+use foldhash::HashMap;
+
+use crate::peer::{Peer, PeerId};
+use crate::video::Kind;
+use crate::{Join, MediaError, Participant, Sending};
+
+pub(crate) type Peers = HashMap<PeerId, Peer>;
+
+#[derive(Default)]
+pub(crate) struct Room {
+    pub(crate) members: Vec<PeerId>,
+    /// The list that all members have.
+    listed: Arc<[Participant]>,
+}
+
+impl Room {
+    fn peers<'a>(&self, peers: &'a Peers) -> impl Iterator<Item = &'a Peer> {
+        self.members.iter().filter_map(|id| peers.get(id))
+    }
+
+    pub(crate) fn for_each(&self, peers: &mut Peers, mut work: impl FnMut(&mut Peer)) {
+        for id in &self.members {
+            if let Some(peer) = peers.get_mut(id) {
+                work(peer);
+            }
+        }
+    }
+
+    /// Checks a request to join. Returns the user's connection that it replaces.
+    pub(crate) fn admit(&self, peers: &Peers, join: &Join) -> Result<Option<PeerId>, MediaError> {
+        match self.peers(peers).find_map(|peer| Some((peer, peer.seat.as_ref().filter(|seat| seat.user == join.user)?)))
+        {
+            Some((_, seat)) if join.rejoin && seat.device != join.device => Err(MediaError::Replaced),
+            Some((peer, _)) => Ok(Some(peer.webrtc.id)),
+            None if self.members.len() >= join.participants_max as usize => {
+                Err(MediaError::Full(join.participants_max))
+            }
+            None => Ok(None),
+        }
+    }
+
+    pub(crate) fn add(&mut self, peers: &mut Peers, id: PeerId, mut join: Join) {
+        let yields = join.rejoin && join.sending.screen && self.peers(peers).any(|peer| peer.sending().screen);
+        let Some(peer) = peers.get_mut(&id) else { return };
+        let sending = Sending { screen: std::mem::take(&mut join.sending.screen) && !yields, ..join.sending };
+        peer.status.send_modify(|status| status.screen_replacements += u32::from(yields));
+        peer.seat = Some(join);
+        self.members.push(id);
+        // The list may look the same after a user's reconnection.
+        self.listed = Arc::default();
+        self.set_sending(peers, id, sending);
+    }
+
+    pub(crate) fn remove(&mut self, peers: &mut Peers, id: PeerId) {
+        self.members.retain(|member| *member != id);
+        self.for_each(peers, |peer| peer.voices.release(id));
+    }
+
+    /// A room has one screen: a new one replaces it.
+    pub(crate) fn set_sending(&self, peers: &mut Peers, id: PeerId, sending: Sending) {
+        let takes_screen = sending.screen && peers.get(&id).is_some_and(Peer::may_send);
+        self.for_each(peers, |peer| {
+            let Some(seat) = &mut peer.seat else { return };
+            if peer.webrtc.id == id {
+                seat.sending = sending;
+            } else if takes_screen && std::mem::take(&mut seat.sending.screen) {
+                peer.status.send_modify(|status| status.screen_replacements += 1);
+            }
+            if sending.muted {
+                peer.voices.release(id);
+            }
+        });
+    }
+
+    pub(crate) fn mute(&self, peers: &mut Peers, user: &str) {
+        self.for_each(peers, |peer| {
+            if let Some(seat) = peer.seat.as_mut().filter(|seat| *seat.user == *user && !seat.sending.muted) {
+                seat.sending.muted = true;
+                peer.status.send_modify(|status| status.mutes += 1);
+            }
+        });
+    }
+
+    /// Gives the members the list of participants, if it has changed.
+    pub(crate) fn publish(&mut self, peers: &Peers, now: Instant) {
+        let participants: Vec<_> = self.peers(peers).filter_map(|peer| peer.describe(now)).collect();
+        if *self.listed != *participants {
+            self.listed = participants.into();
+            self.peers(peers)
+                .for_each(|peer| peer.status.send_modify(|status| status.participants = self.listed.clone()));
+        }
+    }
+
+    /// Chooses each member's video, and requests the keyframes for that.
+    pub(crate) fn plan(&self, peers: &mut Peers, now: Instant) {
+        let screen =
+            self.peers(peers).find(|peer| peer.sending().screen).and_then(|peer| peer.source(&[Kind::Screen], now));
+        let mut cameras: Vec<_> = self.peers(peers).filter(|peer| peer.sending().camera).collect();
+        // Those who are speaking rank alike, or two of them would swap with every packet.
+        cameras.sort_by_key(|peer| Reverse(peer.spoke.map(|at| now.min(at + crate::limits::RAISE_PAUSE))));
+        let cameras: Vec<_> = cameras.iter().filter_map(|peer| peer.source(&[Kind::Low, Kind::High], now)).collect();
+        let mut awaited = Vec::new();
+        self.for_each(peers, |peer| {
+            peer.plan(screen.as_ref(), &cameras, now);
+            awaited.extend(peer.videos.awaited());
+        });
+        for track in awaited {
+            if let Some(sender) = peers.get_mut(&track.sender) {
+                sender.layers[track.kind as usize].wants_keyframe = true;
+            }
+        }
+        self.for_each(peers, |peer| peer.request_keyframes(now));
+    }
+}

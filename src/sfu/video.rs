@@ -1,0 +1,234 @@
+//! A sender's video layers, and which of them a receiver's slots carry. A slot changes its track only on a keyframe.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use str0m::media::{MediaData, Mid, Rid};
+
+use crate::allocation::{Demand, Meter, allocate};
+use crate::peer::PeerId;
+use crate::{Slots, View, limits};
+
+/// The video streams of a sender.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Low,
+    High,
+    Screen,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Track {
+    pub(crate) sender: PeerId,
+    pub(crate) kind: Kind,
+}
+
+/// One incoming video stream.
+#[derive(Default)]
+pub(crate) struct Layer {
+    stream: Option<(Mid, Option<Rid>)>,
+    pub(crate) meter: Meter,
+    pub(crate) keyframe_bytes: usize,
+    /// No frame has been lost since the last keyframe.
+    is_decodable: bool,
+    pub(crate) wants_keyframe: bool,
+    requested: Option<Instant>,
+}
+
+impl Layer {
+    /// Returns whether the frame is to be forwarded.
+    pub(crate) fn observe(&mut self, frame: &MediaData, is_allowed: bool, now: Instant) -> bool {
+        self.stream = Some((frame.mid, frame.rid));
+        self.meter.add(frame.data.len() + limits::HEADER_BYTES, now);
+        self.is_decodable = is_allowed && (frame.is_keyframe() || self.is_decodable && frame.contiguous);
+        if frame.is_keyframe() {
+            (self.keyframe_bytes, self.wants_keyframe) = (frame.data.len(), false);
+        }
+        self.wants_keyframe |= is_allowed && !self.is_decodable;
+        self.is_decodable
+    }
+
+    /// The stream to request a keyframe of, if that is due.
+    pub(crate) fn take_request(&mut self, now: Instant) -> Option<(Mid, Option<Rid>)> {
+        let stream = self
+            .stream
+            .filter(|_| self.wants_keyframe && self.requested.is_none_or(|at| now >= at + limits::KEYFRAME_INTERVAL))?;
+        (self.wants_keyframe, self.requested) = (false, Some(now));
+        Some(stream)
+    }
+}
+
+/// A camera or screen of a room.
+pub(crate) struct Source {
+    pub(crate) sender: PeerId,
+    pub(crate) user: Arc<str>,
+    /// At least one, with its bit rate; the lowest first.
+    pub(crate) layers: Vec<(Kind, u64)>,
+    /// Of the lowest layer.
+    pub(crate) keyframe_bytes: usize,
+}
+
+struct Assignment {
+    user: Arc<str>,
+    target: Track,
+    /// The layer of the same sender that is forwarded until the target has a keyframe.
+    current: Option<Kind>,
+}
+
+/// A receiver's video slots. The first is the screen's.
+pub(crate) struct VideoSlots {
+    slots: Vec<Option<Assignment>>,
+    pub(crate) view: View,
+    pub(crate) estimate_bps: u64,
+    reduced: Option<Instant>,
+    is_limited: bool,
+}
+
+impl VideoSlots {
+    pub(crate) fn new(count: usize) -> Self {
+        let (slots, view) =
+            (std::iter::repeat_with(|| None).take(count).collect(), View { cameras: count, screen: true });
+        Self { slots, view, estimate_bps: limits::INITIAL_BPS, reduced: None, is_limited: false }
+    }
+
+    /// Whether so many bytes can be sent in time.
+    pub(crate) const fn has_room_for(&self, bytes: usize) -> bool {
+        bytes as u64 * 8 <= self.estimate_bps * limits::BACKLOG_SECONDS_MAX
+    }
+
+    /// Chooses tracks for the receiver `own`. `cameras` has the latest speaker first. Returns the bandwidth that all would need.
+    pub(crate) fn plan(&mut self, own: PeerId, screen: Option<&Source>, cameras: &[Source], now: Instant) -> u64 {
+        let Some(camera_slots) = self.slots.len().checked_sub(1) else { return 0 };
+        let may_raise = self.reduced.is_none_or(|at| now >= at + limits::RAISE_PAUSE);
+        let screen = screen.filter(|source| self.view.screen && source.sender != own);
+        // A screen has one layer. If that is too fast, its backlog interrupts it, and the receiver gets still pictures.
+        let shown =
+            screen.filter(|source| self.slots[0].is_some() || may_raise && self.has_room_for(source.keyframe_bytes));
+        assign(&mut self.slots[..1], &Vec::from_iter(shown.map(|source| (source, Kind::Screen))));
+
+        let cameras: Vec<_> =
+            cameras.iter().filter(|source| source.sender != own).take(self.view.cameras.min(camera_slots)).collect();
+        let large = if screen.is_some() {
+            0
+        } else if cameras.len() > limits::LARGE_TILES_MAX {
+            1
+        } else {
+            cameras.len()
+        };
+        let demands: Vec<_> =
+            cameras.iter().enumerate().map(|(rank, source)| self.demand(source, rank < large)).collect();
+        let budget =
+            self.estimate_bps.saturating_sub(limits::VOICE_RESERVE_BPS + shown.map_or(0, |source| source.layers[0].1));
+        let layers = allocate(budget, &demands, may_raise);
+        if layers.iter().zip(&demands).any(|(layer, demand)| *layer < demand.current) {
+            self.reduced = Some(now);
+        }
+        let chosen: Vec<_> =
+            cameras.iter().zip(layers).filter_map(|(source, layer)| Some((*source, source.layers[layer?].0))).collect();
+        assign(&mut self.slots[1..], &chosen);
+        self.is_limited = chosen.len() < cameras.len() || screen.is_some() && shown.is_none();
+        let for_cameras: u64 = demands.iter().filter_map(|demand| demand.bps.last()).sum();
+        for_cameras * 2 + screen.map_or(0, |source| limits::SCREEN_PROBE_BPS.max(source.keyframe_bytes as u64 * 8))
+    }
+
+    fn demand(&self, source: &Source, is_large: bool) -> Demand {
+        let layers = &source.layers[..if is_large { source.layers.len() } else { 1 }];
+        let held = self.slots[1..].iter().flatten().find(|slot| slot.target.sender == source.sender);
+        Demand {
+            bps: layers.iter().map(|(_, bps)| *bps).collect(),
+            current: held.map(|slot| layers.iter().position(|(kind, _)| *kind == slot.target.kind).unwrap_or(0)),
+        }
+    }
+
+    /// The slot for a frame, and whether its track is new there.
+    pub(crate) fn route(&mut self, track: Track, is_keyframe: bool) -> Option<(usize, bool)> {
+        self.slots.iter_mut().enumerate().find_map(|(index, slot)| {
+            let slot = slot.as_mut().filter(|slot| slot.target.sender == track.sender)?;
+            let is_new = is_keyframe && slot.target == track && slot.current.replace(track.kind) != Some(track.kind);
+            (slot.current == Some(track.kind)).then_some((index, is_new))
+        })
+    }
+
+    /// Empties a slot whose backlog is too long.
+    pub(crate) fn interrupt(&mut self, index: usize, now: Instant) {
+        (self.slots[index], self.reduced) = (None, Some(now));
+    }
+
+    pub(crate) fn target(&self, index: usize) -> Option<Track> {
+        Some(self.slots.get(index)?.as_ref()?.target)
+    }
+
+    /// The tracks that a slot needs a keyframe of.
+    pub(crate) fn awaited(&self) -> impl Iterator<Item = Track> {
+        self.slots.iter().flatten().filter(|slot| slot.current != Some(slot.target.kind)).map(|slot| slot.target)
+    }
+
+    pub(crate) fn describe(&self) -> Slots {
+        let mut users = self
+            .slots
+            .iter()
+            .map(|slot| slot.as_ref().filter(|slot| slot.current.is_some()).map(|slot| slot.user.clone()));
+        Slots { screen: users.next().flatten(), cameras: users.collect(), limited: self.is_limited }
+    }
+}
+
+/// Gives slots to the chosen sources. One that has a slot keeps it.
+fn assign(slots: &mut [Option<Assignment>], chosen: &[(&Source, Kind)]) {
+    for slot in slots.iter_mut() {
+        slot.take_if(|slot| chosen.iter().all(|(source, _)| source.sender != slot.target.sender));
+    }
+    for &(source, kind) in chosen {
+        let target = Track { sender: source.sender, kind };
+        if let Some(slot) = slots.iter_mut().flatten().find(|slot| slot.target.sender == source.sender) {
+            slot.target = target;
+        } else if let Some(free) = slots.iter_mut().find(|slot| slot.is_none()) {
+            *free = Some(Assignment { user: source.user.clone(), target, current: None });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn source(sender: PeerId, layers: &[(Kind, u64)]) -> Source {
+        Source { sender, user: sender.to_string().into(), layers: layers.to_vec(), keyframe_bytes: 100_000 }
+    }
+
+    #[test]
+    fn a_slot_changes_its_layer_on_a_keyframe_and_rises_only_after_a_pause() {
+        let (mut slots, now) = (VideoSlots::new(3), Instant::now());
+        let cameras = [1, 2].map(|sender| source(sender, &[(Kind::Low, 100_000), (Kind::High, 600_000)]));
+        let [low, high] = [Kind::Low, Kind::High].map(|kind| Track { sender: 2, kind });
+        slots.plan(1, None, &cameras, now);
+        assert_eq!(
+            [slots.route(high, false), slots.route(low, true), slots.route(high, true)],
+            [None, None, Some((1, true))]
+        );
+        assert_eq!(slots.describe().cameras, [Some("2".into()), None]);
+        slots.estimate_bps = 300_000;
+        slots.plan(1, None, &cameras, now);
+        assert_eq!(
+            [slots.route(high, false), slots.route(low, true), slots.route(high, true)],
+            [Some((1, false)), Some((1, true)), None]
+        );
+        slots.estimate_bps = 2_000_000;
+        slots.plan(1, None, &cameras, now);
+        assert_eq!(slots.awaited().next(), None);
+        slots.plan(1, None, &cameras, now + limits::RAISE_PAUSE);
+        assert_eq!(slots.awaited().next(), Some(high));
+    }
+
+    #[test]
+    fn a_screen_comes_before_cameras_unless_its_keyframe_cannot_arrive() {
+        let (screen, cameras) = (source(2, &[(Kind::Screen, 500_000)]), [source(2, &[(Kind::Low, 100_000)])]);
+        for (estimate_bps, kinds) in
+            [(900_000, &[Kind::Screen, Kind::Low][..]), (600_000, &[Kind::Screen]), (300_000, &[Kind::Low])]
+        {
+            let mut slots = VideoSlots { estimate_bps, ..VideoSlots::new(3) };
+            slots.plan(1, Some(&screen), &cameras, Instant::now());
+            assert_eq!(slots.awaited().map(|track| track.kind).collect::<Vec<_>>(), kinds);
+            assert_eq!(slots.describe().limited, kinds.len() < 2);
+        }
+    }
+}
