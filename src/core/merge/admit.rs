@@ -46,7 +46,7 @@ fn holds(check: Ruled<bool>) -> Result<bool, ViewError> {
     }
 }
 
-pub(super) fn alias(view: &dyn View, channel: u64) -> Result<u64, ViewError> {
+pub(crate) fn alias(view: &dyn View, channel: u64) -> Result<u64, ViewError> {
     Ok(view.row::<rows::Reference>(Key::ChannelAlias(ChannelId(channel)))?.map_or(channel, |alias| alias.id))
 }
 

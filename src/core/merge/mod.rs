@@ -19,6 +19,7 @@ mod revive;
 mod variant;
 
 pub use admit::admit;
+pub(crate) use admit::alias;
 pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};

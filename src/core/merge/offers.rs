@@ -96,9 +96,6 @@ impl Offers {
                 offer((id, 0), Arc::unwrap_or_clone(found?.1))?;
             }
             scan::messages::<E>(fork, id, |place, message| {
-                if !added.may_cover(message.sender) {
-                    return Ok(());
-                }
                 preserve::evidence_in(fork, place, message)?.into_iter().try_for_each(|row| offer(place, row))
             })?;
             if !batch.is_empty() {

@@ -80,11 +80,6 @@ impl Coverage {
         self.holds.iter().any(|(hold, is_whole)| *is_whole || hold.names(user.0))
     }
 
-    /// Whether a message of this sender may be covered.
-    pub(crate) fn may_cover(&self, sender: u64) -> bool {
-        self.preserve_ms > 0 || self.may_hold(UserId(sender))
-    }
-
     /// The holds and the period that it has beyond an earlier coverage; `None` if they cover nothing here.
     pub(crate) fn added_to(mut self, old: &Self) -> Option<Self> {
         self.holds.retain(|hold| (hold.1 || !hold.0.users.is_empty()) && !old.holds.contains(hold));

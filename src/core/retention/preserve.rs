@@ -220,8 +220,7 @@ fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -
 
 /// Stores evidence from a diverged tail. Its files come with the tail's other files.
 pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, rows, held_members }: &Evidence) -> Ruled<()> {
-    let alias = ctx.changes.row::<Reference>(Key::ChannelAlias(ChannelId(*channel)))?;
-    let channel = ChannelId(alias.map_or(*channel, |alias| alias.id));
+    let channel = ChannelId(crate::merge::alias(&ctx.changes, *channel)?);
     for user in held_members {
         ctx.changes.put(Key::HeldMember(channel, UserId(*user)), Reference { id: ctx.now_ms })?;
     }
