@@ -49,6 +49,42 @@ impl Report {
         } else {
             Check::warn(NAME, found, "see holdfast site status")
         };
+        self.add(check);
+    }
+
+    /// Adds the media port while calls are on, from the status of a running server.
+    pub fn add_calls(&mut self, status: &serde_json::Value) {
+        const NAME: &str = "calls";
+        let node = &status["node"];
+        let Some(listen) = node["listen"].as_str().and_then(|text| text.parse::<SocketAddr>().ok()) else { return };
+        let (port, on_tcp) = (listen.port(), node["tcp_participants"].as_u64().unwrap_or(0));
+        self.add(match node["error"].as_str() {
+            _ if status["enabled"] != true => return,
+            Some(error) => Check::warn(
+                NAME,
+                format!("the media port {listen} cannot be opened: {error}"),
+                "free the port, or set calls.listen and restart",
+            ),
+            None if listen.ip().is_loopback() => Check::warn(
+                NAME,
+                format!("only this machine reaches the media port {listen}"),
+                "set calls.listen and restart",
+            ),
+            None if on_tcp > 0 && node["participants"] == on_tcp => Check::warn(
+                NAME,
+                "all participants use TCP, which delays sound on a busy network",
+                format!("allow UDP port {port} in firewalls"),
+            ),
+            None => Check::ok(
+                NAME,
+                format!(
+                    "listening on {listen}; firewalls must allow UDP and TCP port {port}, as port 443 carries no calls"
+                ),
+            ),
+        });
+    }
+
+    fn add(&mut self, check: Check) {
         self.verdict = self.verdict.max(check.verdict);
         self.checks.push(check);
     }

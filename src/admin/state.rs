@@ -75,6 +75,8 @@ pub struct AdminParts {
     pub sites: holdfast_sites::Sites,
     /// Assistants, help desks and automatic replies.
     pub assistants: holdfast_assistants::Assistants,
+    /// Voice and video calls.
+    pub calls: holdfast_calls::Calls,
 }
 
 impl AdminState {

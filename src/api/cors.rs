@@ -20,7 +20,7 @@ pub(crate) fn origin_allowed(app: &App, request: &Request) -> Option<HeaderValue
 }
 
 /// The request's origin, unless it has none or comes from a page of this server.
-pub(crate) fn foreign_origin(app: &App, headers: &HeaderMap) -> Option<String> {
+pub fn foreign_origin(app: &App, headers: &HeaderMap) -> Option<String> {
     let origin = String::from_utf8_lossy(headers.get(header::ORIGIN)?.as_bytes());
     let is = |name: &str, wanted: &str| headers.get(name).is_some_and(|value| value == wanted);
     let is_same = is("sec-fetch-site", "same-origin")

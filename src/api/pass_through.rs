@@ -87,7 +87,9 @@ impl Scope {
         let is_api = path.starts_with("/api/v1/") && request.method() != Method::OPTIONS || route == topics::ROUTE;
         let is_eventual =
             request.headers().get(CONSISTENCY).is_some_and(|it| it.as_bytes().eq_ignore_ascii_case(b"eventual"));
+        // A call's socket that names a node is relayed by its route.
         let is_own = (rules.is_of_every_node)(route)
+            || path == "/api/v1/calls/ws" && request.uri().query().is_some()
             || is_read && (is_eventual || path.starts_with("/api/v1/admin/") || awaits_takeover(request.uri()));
         match self {
             Self::Standby => is_api && !is_own && !matches!(path, "/api/v1/server" | "/api/v1/tls/ca.pem"),
@@ -131,13 +133,7 @@ impl Upstream {
 
     /// Offers a tunnel while it is wanted and the other node serves. Requests that are under way then go on to their end.
     async fn run(&self, app: &App, member: Member, is_wanted: impl Fn() -> bool, scope: Scope) -> Result<(), Failure> {
-        let stream = timeout(SILENCE_MAX, app.group.open_tunnel(member)).await??;
-        let mut builder = http2::Builder::new(TokioExecutor::new());
-        builder.timer(TokioTimer::new()).keep_alive_interval(SILENCE_MAX / 2).keep_alive_timeout(SILENCE_MAX);
-        builder.initial_stream_window_size(limits::TUNNEL_STREAM_WINDOW_BYTES);
-        builder.initial_connection_window_size(limits::TUNNEL_WINDOW_BYTES);
-        let (mut sender, connection) = builder.handshake(TokioIo::new(stream)).await?;
-        tokio::spawn(connection);
+        let mut sender = open(app, member).await?;
         while is_wanted() {
             let probe = Request::options("http://upstream/").body(Body::empty())?;
             if timeout(SILENCE_MAX, sender.send_request(probe)).await??.status() != StatusCode::OK {
@@ -188,6 +184,26 @@ impl Upstream {
             }
         }
     }
+}
+
+async fn open(app: &App, member: Member) -> Result<Sender, Failure> {
+    let stream = timeout(SILENCE_MAX, app.group.open_tunnel(member)).await??;
+    let mut builder = http2::Builder::new(TokioExecutor::new());
+    builder.timer(TokioTimer::new()).keep_alive_interval(SILENCE_MAX / 2).keep_alive_timeout(SILENCE_MAX);
+    builder.initial_stream_window_size(limits::TUNNEL_STREAM_WINDOW_BYTES);
+    builder.initial_connection_window_size(limits::TUNNEL_WINDOW_BYTES);
+    let (sender, connection) = builder.handshake(TokioIo::new(stream)).await?;
+    tokio::spawn(connection);
+    Ok(sender)
+}
+
+/// Passes one request to a node that serves, through a tunnel of its own.
+///
+/// # Errors
+/// That node does not answer.
+pub async fn relay(app: &App, member: Member, request: Request) -> Result<Response, Failure> {
+    let (parts, body) = request.into_parts();
+    exchange(connect(open(app, member).await?, &parts).await?, &parts, body).await
 }
 
 /// Opens a stream for one client's request.

@@ -41,11 +41,11 @@ pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result
         log_time_ms: None,
     };
     let mut report = examine_all(patient).map_err(CliError::failed)?;
-    if let Ok(status) = AdminClient::new(&global.data)
-        .with_timeout(std::time::Duration::from_secs(crate::limits::SUPPORT_PART_SECONDS_MAX))
-        .request_blocking(Method::GET, super::site::PATH, None)
-    {
+    let client = AdminClient::new(&global.data)
+        .with_timeout(std::time::Duration::from_secs(crate::limits::SUPPORT_PART_SECONDS_MAX));
+    if let Ok(status) = client.request_blocking(Method::GET, super::site::PATH, None) {
         report.add_sites(&status);
+        report.add_calls(&client.request_blocking(Method::GET, super::calls::PATH, None).unwrap_or_default());
     }
     output.show(&report, &text(&report))?;
     if report.verdict == Verdict::Fail { Err(CliError::Reported) } else { Ok(()) }

@@ -8,6 +8,7 @@ pub(crate) mod audit;
 pub mod backup;
 pub mod bench;
 mod broker;
+mod calls;
 pub(crate) mod certificate;
 pub(crate) mod cluster;
 mod cluster_status;
@@ -119,6 +120,8 @@ pub enum Command {
     Duty(duty::DutyArgs),
     /// Manage the rules for passwords, locks and sessions: show, set, unlock
     SignIn(sign_in::SignInArgs),
+    /// Manage voice and video calls: status, enable, disable, port
+    Calls(calls::CallsArgs),
     /// Check the settings against MLPS 2.0 level 3, or apply its preset
     Mlps(mlps::MlpsArgs),
     /// Manage the change feed for archives and other systems: on, off, status, token, test
@@ -197,6 +200,7 @@ pub fn run() -> ExitCode {
         Command::Figures(args) => figures::run(&cli.global, &args, &output),
         Command::Pair(args) => pair::run(&cli.global, &args, &output),
         Command::Duty(args) => duty::run(&cli.global, &args, &output),
+        Command::Calls(args) => calls::run(&cli.global, &args, &output),
         Command::SignIn(args) => sign_in::run(&cli.global, &args, &output),
         Command::Mlps(args) => mlps::run(&cli.global, &args, &output),
         Command::Cluster(args) => cluster::run(&cli.global, &args, &output),

@@ -648,6 +648,12 @@ pub enum Event {
         #[serde(skip)]
         user: UserId,
     },
+    /// A call has started or ended, or a user has joined or declined it.
+    #[serde(rename = "call.updated")]
+    CallUpdated {
+        /// The call as it is now.
+        call: crate::voice_calls::VoiceCall,
+    },
     /// The user has closed or reopened a direct or group conversation.
     #[serde(rename = "conversation.closed")]
     ConversationClosed {
@@ -751,6 +757,7 @@ impl Event {
             | Self::KeywordsUpdated { user }
             | Self::MessageSaved { user, .. } => Audience::User(*user),
             Self::ChannelUpdated { channel } => Audience::Channel(channel.id),
+            Self::CallUpdated { call } => Audience::Channel(call.channel_id),
             Self::MemberAdded { channel_id, .. }
             | Self::MemberUpdated { channel_id, .. }
             | Self::MemberRemoved { channel_id, .. } => Audience::Channel(*channel_id),

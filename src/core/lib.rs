@@ -37,3 +37,4 @@ pub mod sites;
 pub mod text;
 pub mod updates;
 pub mod view;
+pub mod voice_calls;

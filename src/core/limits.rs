@@ -342,3 +342,20 @@ pub const AWAY_PAUSE_SECONDS: u32 = 24 * 3_600;
 pub const UNHELPFUL_REPLIES_MAX: u32 = 2;
 /// Messages that are searched for a source that a diverged tail has moved.
 pub const SOURCE_SEARCH_ROWS: usize = 256;
+
+/// Calls at once at a site, unless an admin changes it.
+pub const VOICE_CALLS_DEFAULT: u32 = 50;
+/// The most that an admin can allow. Starting or listing calls reads them all.
+pub const VOICE_CALLS_MAX: u32 = 500;
+/// Unanswered calls of one user at once, so that nobody takes all of a site's.
+pub const CALLS_UNANSWERED_MAX: u32 = 3;
+/// Participants of a call, unless an admin changes it.
+pub const CALL_PARTICIPANTS_DEFAULT: u32 = 50;
+/// The most that an admin can allow.
+pub const CALL_PARTICIPANTS_MAX: u32 = 100;
+/// The joins that a call's message records. Together with the declines they fit in its `data`.
+pub const CALL_JOINED_MAX: usize = 120;
+/// The declines that it records.
+pub const CALL_DECLINED_MAX: usize = 50;
+/// How long a call of another site is listed if its end does not arrive, in milliseconds.
+pub const CALL_LISTED_MS_MAX: u64 = 86_400_000;

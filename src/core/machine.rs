@@ -148,6 +148,7 @@ impl Machine {
         let ruled = ruled.and_then(|reply| crate::retention::follow(&mut ctx, view, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| Ok(crate::erasure::watch(&mut ctx, command).map(|()| reply)?));
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
+        let ruled = ruled.and_then(|reply| crate::voice_calls::observe(&mut ctx).map(|()| reply));
         let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
         let ruled =
             ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?));
@@ -263,6 +264,7 @@ impl Machine {
             Command::Assistant(c) => crate::assistants::run(ctx, &mut self.sent, c),
             Command::OpenBot(c) => bots::set_open(ctx, *c),
             Command::Security(c) => crate::security::run(ctx, c),
+            Command::VoiceCall(c) => crate::voice_calls::run(ctx, c),
             Command::Feed(c) => crate::feed::run(ctx, c),
             Command::Site(c) => sites::run(ctx, &mut self.sent, c),
             Command::RaiseRules(c) => raise_rules(ctx, c.rules),

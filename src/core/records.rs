@@ -41,6 +41,7 @@ use super::security::row::{AssignedDuty, PasswordHistory, SignInFailures, SignIn
 use super::sites::row::{
     AwaitedFile, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer, SiteScope,
 };
+use super::voice_calls::row::{CallSettings, LiveCall};
 
 /// The format of rows: what a state or a snapshot may hold. It grows with every new kind of record and every row that can be
 /// something it could not be before, so that an older program refuses them instead of stumbling.
@@ -702,6 +703,10 @@ records! {
     247 LastPress(message: u64, user: UserId) => Reference, Small, "last_presses", since 5;
     /// A bot that may write to anyone, with the admin who got its last token.
     248 BotReach(user: UserId) => Reference, Small, "bot_reach", since 5;
+    /// The call settings.
+    249 CallSettings => CallSettings = 1, Small, "call_settings", since 5;
+    /// A call in progress, by its message.
+    250 LiveCall(channel: ChannelId, message: u64) => LiveCall = 1, Long, "live_calls", since 5;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
     255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;

@@ -161,6 +161,18 @@ refusal_codes! {
     BotUnavailable = "bot_unavailable", 409, "The bot is disabled or no longer in this conversation.";
     /// The message has no poll.
     NotAPoll = "not_a_poll", 409, "This message is not a poll.";
+    /// Calls are off at this site, or for bots and the users of apps.
+    CallsDisabled = "calls_disabled", 409, "Calls are turned off.";
+    /// The site has as many calls as it may have, or the user as many unanswered ones.
+    TooManyCalls = "too_many_calls", 409, "Too many calls are in progress.";
+    /// The conversation already has a call.
+    CallInProgress = "call_in_progress", 409, "A call is already in progress in this conversation.";
+    /// No such call is in progress.
+    CallEnded = "call_ended", 404, "This call has ended.";
+    /// The call has as many participants as it may have.
+    CallFull = "call_full", 409, "This call is full.";
+    /// A moderator has removed the user from the call.
+    RemovedFromCall = "removed_from_call", 403, "You were removed from this call.";
     /// By hand, or by its deadline.
     PollClosed = "poll_closed", 409, "This poll is closed.";
     /// The answer would reveal anonymous votes.
@@ -404,6 +416,7 @@ impl RefusalCode {
         Some(match self {
             Self::MessageTooLong => (limits::MESSAGE_BYTES_MAX as u64, "bytes"),
             Self::TooManyReactions => (limits::REACTIONS_PER_MESSAGE_MAX as u64, "emoji"),
+            Self::TooManyCalls => (limits::VOICE_CALLS_MAX as u64, "calls"),
             Self::TooManyPins => (limits::PINS_PER_CHANNEL_MAX as u64, "pins"),
             Self::TooManySaved => (limits::SAVED_PER_PERSON_MAX as u64, "messages"),
             Self::TooManyPlans => (limits::PLANNED_PER_PERSON_MAX as u64, "in all"),

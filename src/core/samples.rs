@@ -26,6 +26,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::compliance::samples::rows(),
         crate::retention::samples::rows(),
         crate::scrub::samples(),
+        crate::voice_calls::samples(),
         crate::erasure::samples::rows(),
         apps(),
         crate::assistants::samples::rows(),

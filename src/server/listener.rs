@@ -58,6 +58,7 @@ pub(super) struct Listener {
     /// It serves a client of another node; with whether that came through a trusted proxy there.
     tunnelled: Option<bool>,
     tls: Option<ServerTls>,
+    media: Option<holdfast_calls::MediaPort>,
     shutdown: CancellationToken,
     trusted_proxies: Arc<[IpAddr]>,
     connections: Arc<Semaphore>,
@@ -77,6 +78,7 @@ impl Listener {
             local: false,
             tunnelled: None,
             tls: None,
+            media: None,
             shutdown,
             trusted_proxies: admission.trusted_proxies.clone(),
             connections: Arc::new(Semaphore::new(admission.connections_max.min(Semaphore::MAX_PERMITS))),
@@ -86,10 +88,10 @@ impl Listener {
         }
     }
 
-    /// The same, with TLS.
+    /// The same, with the server's TLS and the media connections of calls.
     #[must_use]
-    pub(super) fn with_tls(self, tls: Option<ServerTls>) -> Self {
-        Self { tls, ..self }
+    pub(super) fn for_clients(self, app: &holdfast_admin::AdminState) -> Self {
+        Self { tls: app.tls.clone(), media: Some(app.calls.port.clone()), ..self }
     }
 
     /// The connections that are open.
@@ -160,6 +162,7 @@ impl Listener {
         if stream.set_nodelay(true).is_err() {
             return; // the peer is gone already
         }
+        let Some((stream, counted)) = Box::pin(self.unless_media(stream, counted)).await else { return };
         let Some(tls) = self.tls.clone() else {
             return self.serve_http(Counted::new(stream, counted), peer.ip()).await;
         };
@@ -172,6 +175,20 @@ impl Listener {
             }
             None => {} // no TLS, no trust in our certificate, or too slow: nothing to say and nobody to say it to
         }
+    }
+
+    /// The connection, unless it carries a call or stays silent.
+    async fn unless_media(
+        &self,
+        stream: TcpStream,
+        counted: OwnedSemaphorePermit,
+    ) -> Option<(TcpStream, OwnedSemaphorePermit)> {
+        let Some(media) = &self.media else { return Some((stream, counted)) };
+        let intercepted = tokio::time::timeout(
+            Duration::from_secs(limits::TLS_HANDSHAKE_SECONDS_MAX),
+            media.intercept(stream, counted),
+        );
+        self.shutdown.run_until_cancelled(intercepted).await?.ok()?
     }
 
     async fn handshake(

@@ -121,6 +121,7 @@ impl Service {
             mailer: Mailer::default(),
             sites: holdfast_sites::Sites::new(app.node.clone(), app.files.clone(), app.hub.clone(), app.gossip.clone()),
             assistants: holdfast_assistants::Assistants::new(app.clone()),
+            calls: holdfast_calls::Calls::new(app.clone(), &options.insight.loaded.config),
             file_check: FileCheck::default(),
             syslog: holdfast_services::syslog::Sender::default(),
             backups,

@@ -58,7 +58,12 @@ pub(super) fn pair_options(
 }
 
 /// A server that is told to stop hands over first when somebody is ready to take over: nobody notices then.
-pub(super) async fn hand_over(app: &App) {
+pub(super) async fn hand_over(app: &holdfast_admin::AdminState) {
+    hand_over_log(app).await;
+    app.calls.hand_over().await;
+}
+
+async fn hand_over_log(app: &App) {
     let ready = match app.group.status().await {
         Some(_) if app.node.is_clustered() => app.node.leads() && !app.group.peers().is_empty(),
         Some(status) => status.role == "active" && status.protected && status.automatic_failover,

@@ -37,7 +37,7 @@ impl Service {
         let stop_listening = CancellationToken::new();
         let Routers { public, socket, peer } = routers(&self.app, &crate::web::client());
         let answering = tokio::spawn(answer_questions(peer, self.app.group.questions()));
-        let listener = Listener::new(public, stop_listening.clone(), &self.admission).with_tls(self.app.tls.clone());
+        let listener = Listener::new(public, stop_listening.clone(), &self.admission).for_clients(&self.app);
         let operator = Listener::new(socket, stop_listening.clone(), &self.admission);
         let (tasks, operator_tasks) = (listener.tasks().clone(), operator.tasks().clone());
         let configured = spawn_configured(&self.app);
@@ -171,12 +171,13 @@ fn upkeep(app: &AdminState, data: &Path, site: u16) -> Upkeep {
 }
 
 /// Starts the tasks that have settings in the configuration file.
-fn spawn_configured(app: &AdminState) -> [JoinHandle<()>; 4] {
+fn spawn_configured(app: &AdminState) -> [JoinHandle<()>; 5] {
     let config = &app.insight.loaded.config;
     [
         tokio::spawn(holdfast_api::staleness::Staleness::keep(app.app.clone())),
         tokio::spawn(Upstream::keep(app.app.clone(), config.pair.pass_through)),
         tokio::spawn(app.files.clone().keep_cache(config.files.cache_mib.saturating_mul(1 << 20))),
         tokio::spawn(app.sites.clone().run(config.sites.listen.clone())),
+        tokio::spawn(app.calls.clone().run()),
     ]
 }

@@ -20,7 +20,7 @@ const FUNCTION_LINES_MAX: usize = 70;
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
     ("src/core/command/facts.rs:facts", 195),
-    ("src/core/machine.rs:rule", 114),
+    ("src/core/machine.rs:rule", 115),
     ("src/core/samples.rs:samples", 135),
     ("src/store/projection/tests/measure.rs:measure", 81),
 ];

@@ -17,7 +17,8 @@ use utoipa::{PartialSchema as _, ToSchema as _};
 pub fn openapi() -> OpenApi {
     let routes = holdfast_api::routes::openapi()
         .merge_from(crate::routes::router::<true>().into_openapi())
-        .merge_from(holdfast_assistants::routes::openapi());
+        .merge_from(holdfast_assistants::routes::openapi())
+        .merge_from(holdfast_calls::routes::openapi());
     let mut api = OpenApi::default().nest("/api/v1", routes);
     api.info = utoipa::openapi::InfoBuilder::new()
         .title("Holdfast")

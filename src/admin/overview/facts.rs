@@ -142,6 +142,7 @@ impl Facts {
                 super::outside::of_directories(app)?,
                 super::outside::of_mail(app)?,
                 super::outside::of_syslog(app)?,
+                super::outside::of_calls(app),
                 super::outside::of_feed(app)?,
                 super::duties::findings(app.node.projection(), now_ms)?,
                 super::outside::of_integrations(app)?,

@@ -45,6 +45,7 @@ pub(crate) enum FindingLevel {
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
 /// `expiry_paused` \[the reason\], `expiry_late`, `erasure_late`, `holds_without_backup`, `outside_zone_late` \[IDs of channels and users\],
+/// `calls_port` \[the address\],
 /// `syslog_failing` \[the host\], `feed_behind`, `integrations_paused` \[bots and webhooks\], `knowledge_paused` \[assistants and help desks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
@@ -243,6 +244,8 @@ pub enum FindingCode {
     OutsideZoneLate,
     /// The syslog server does not take the audit log.
     SyslogFailing,
+    /// Calls are on, and this node cannot open its media port.
+    CallsPort,
     /// No backups are made.
     NoBackups,
     /// Backups are made only when somebody asks.

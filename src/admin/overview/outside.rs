@@ -89,6 +89,14 @@ pub(super) fn of_feed(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
     Ok(Vec::from_iter((lag > crate::limits::FEED_BEHIND_SECONDS).then(|| Finding::new(FindingCode::FeedBehind, text))))
 }
 
+/// The finding of the media port.
+pub(super) fn of_calls(app: &AdminState) -> Vec<Finding> {
+    Vec::from_iter(app.calls.port.failure().map(|(listen, error)| {
+        let text = format!("Calls fail on this node: the media port {listen} cannot be opened ({error}).");
+        Finding::new(FindingCode::CallsPort, text).about([&listen.to_string()])
+    }))
+}
+
 /// The finding of the syslog server.
 pub(super) fn of_syslog(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
     let host = audit_log::syslog(app.node.projection())?.host.clone();

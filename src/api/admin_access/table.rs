@@ -59,6 +59,7 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/import/upload", Normal(System)),
     ("/admin/log/check", Common),
     ("/admin/logs", Normal(System)),
+    ("/admin/calls", Normal(System)),
     ("/admin/mail", Sensitive(System)),
     ("/admin/mail/test", Normal(System)),
     ("/admin/mlps", Overview(Security)),

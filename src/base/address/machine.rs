@@ -27,7 +27,7 @@ const IPV6_PASSING_FLAGS: u32 = 0x01 | 0x20 | 0x08 | 0x40;
 
 /// What others reach this machine by: the address that packets leave from first, then IPv4, then IPv6.
 #[must_use]
-pub(super) fn addresses() -> Vec<IpAddr> {
+pub fn addresses() -> Vec<IpAddr> {
     let first = outward();
     let passing = passing_addresses(&std::fs::read_to_string("/proc/net/if_inet6").unwrap_or_default());
     let mut found: Vec<IpAddr> =

@@ -51,7 +51,7 @@ impl WebAddress {
 
     /// The port.
     #[must_use]
-    pub(crate) const fn port(&self) -> u16 {
+    pub const fn port(&self) -> u16 {
         self.port
     }
 

@@ -6,6 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use super::Config;
 use super::error::{ConfigError, ConfigSource};
 use super::explain::SettingSource;
+use super::media::{MEDIA_PORT_MIN, parse_address};
 use crate::address::{Reach, ReachOptions, WebAddress, is_host_name};
 use crate::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
 use crate::ops::logging::parse_filter;
@@ -128,6 +129,7 @@ pub(super) fn check(config: &Config, origins: &Origins) -> Result<(), ConfigErro
         }
     }
     check_pair(config, origins)?;
+    check_calls(config, origins)?;
     if config.sites.listen.parse::<SocketAddr>().is_err() {
         return Err(origins.error(
             "sites.listen",
@@ -224,6 +226,21 @@ impl Config {
             pair_addresses: self.pair.addresses.clone(),
         }))
     }
+}
+
+fn check_calls(config: &Config, origins: &Origins) -> Result<(), ConfigError> {
+    let is_usable = |text: &str| text.parse::<SocketAddr>().is_ok_and(|address| address.port() >= MEDIA_PORT_MIN);
+    if let Some(text) = config.calls.listen.as_deref().filter(|text| !text.is_empty() && !is_usable(text)) {
+        let problem = format!(
+            "\"{text}\" is not an IP address with a port from {MEDIA_PORT_MIN}; browsers send no media to a lower one"
+        );
+        return Err(origins.error("calls.listen", problem, "write it as 0.0.0.0:8447"));
+    }
+    if let Some(text) = config.calls.addresses.iter().find(|text| parse_address(text, MEDIA_PORT_MIN).is_none()) {
+        let problem = format!("\"{text}\" is not an IP address, or has a port below {MEDIA_PORT_MIN}");
+        return Err(origins.error("calls.addresses", problem, "write it as 192.0.2.10 or 192.0.2.10:8443"));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

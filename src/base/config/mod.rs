@@ -10,6 +10,7 @@ mod example;
 mod explain;
 mod load;
 mod macros;
+mod media;
 mod sections;
 mod warnings;
 
@@ -17,10 +18,11 @@ pub use example::example_file;
 pub use explain::Setting;
 pub use load::{FlagSettings, Loaded, Sources, load};
 pub(crate) use macros::{FieldDoc, Section};
+pub use media::MEDIA_PORT_MIN;
 pub use sections::AuthConfig;
 pub(crate) use sections::{
-    BackupConfig, FilesConfig, LimitsConfig, LoggingConfig, PairConfig, SearchConfig, ServerConfig, SitesConfig,
-    StorageConfig, TlsConfig, UpdateConfig,
+    BackupConfig, CallsConfig, FilesConfig, LimitsConfig, LoggingConfig, PairConfig, SearchConfig, ServerConfig,
+    SitesConfig, StorageConfig, TlsConfig, UpdateConfig,
 };
 
 use serde::{Deserialize, Serialize};
@@ -45,6 +47,8 @@ pub struct Config {
     pub pair: PairConfig,
     /// Links to other sites.
     pub sites: SitesConfig,
+    /// The media port.
+    pub calls: CallsConfig,
     /// Backups.
     pub backup: BackupConfig,
     /// What people attach.
@@ -80,6 +84,7 @@ pub(crate) fn sections() -> Vec<SectionDoc> {
         doc::<AuthConfig>(),
         doc::<PairConfig>(),
         doc::<SitesConfig>(),
+        doc::<CallsConfig>(),
         doc::<BackupConfig>(),
         doc::<FilesConfig>(),
         doc::<SearchConfig>(),

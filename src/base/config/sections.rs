@@ -117,6 +117,17 @@ config_section! {
 }
 
 config_section! {
+    /// This node's media port. It is open only while calls are turned on, with `holdfast calls enable` or in the console.
+    pub struct CallsConfig in "calls" {
+        /// Address and port for UDP and TCP. If unset: those of server.listen. Port 8443 replaces a port below 1024, and
+        /// 0.0.0.0:8447 a loopback address behind a proxy.
+        listen: Option<String> = None, example "0.0.0.0:8447",
+        /// Further IP addresses at which browsers reach that port, as behind NAT. Each may have its own port.
+        addresses: Vec<String> = Vec::new(),
+    }
+}
+
+config_section! {
     /// Uploaded files. Size limits and quotas are set on the console's Settings page.
     pub struct FilesConfig in "files" {
         /// The socket of a clamd virus scanner on this machine. No file is delivered before it is scanned. In a pair, both

@@ -276,6 +276,7 @@ impl Command {
             Self::NoteAudit(c) => chat::audit_log::commands::note(c),
             Self::UpdateSyslog(c) => chat::audit_log::commands::update_syslog(c),
             Self::Security(c) => c.facts(),
+            Self::VoiceCall(c) => c.facts(),
             Self::Compliance(c) => c.facts(),
             Self::Retention(c) => c.facts(),
             Self::Scrub(_) => crate::scrub::FACTS,

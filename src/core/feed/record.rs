@@ -13,7 +13,13 @@ use crate::view::{Changes, View, ViewError, ViewExt};
 /// The channel of an event, or 0 for the organisation. `None` for what only keeps one user's devices in step.
 const fn channel_of(event: &Event) -> Option<u64> {
     match (event, event.audience()) {
-        (Event::ModerationChanged { .. } | Event::CaseUpdated { .. } | Event::PressUpdated { .. }, _) => None,
+        (
+            Event::ModerationChanged { .. }
+            | Event::CaseUpdated { .. }
+            | Event::PressUpdated { .. }
+            | Event::CallUpdated { .. },
+            _,
+        ) => None,
         (Event::ChannelCreated { entry, .. }, _) => Some(entry.channel.id.0),
         (_, Audience::Channel(channel)) => Some(channel.0),
         (_, Audience::Everyone) => Some(0),

@@ -83,6 +83,11 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         | Command::ClosePoll(_)
         | Command::ReportMessage(_)
         | Command::MarkUnread(_) => put_on(machine, ctx, (item, command.clone())),
+        Command::VoiceCall(c) => {
+            let mut c = c.clone();
+            c.channel = alias(ctx, ChannelId(c.channel))?.0;
+            crate::voice_calls::run(ctx, &c)
+        }
         Command::FollowThread(c) => {
             let thread = alias(ctx, ChannelId(c.thread))?.0;
             machine.rule(ctx, &Command::FollowThread(FollowThread { thread, ..*c }))
@@ -133,8 +138,7 @@ fn place(machine: &mut Machine, ctx: &Context<'_>, about: (&Salvage, ChannelId, 
 
 /// The channel that stands for this one: itself, but for a direct channel or a thread that both sides had opened.
 fn alias(ctx: &Context<'_>, id: ChannelId) -> Ruled<ChannelId> {
-    let found = ctx.changes.row::<rows::Reference>(Key::ChannelAlias(id))?;
-    Ok(found.map_or(id, |reference| ChannelId(reference.id)))
+    Ok(ChannelId(super::alias(&ctx.changes, id.0)?))
 }
 
 /// Puts a message at the end of its channel, unless its sender's client has sent it again.

@@ -88,6 +88,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::SignInPeriods | K::PasswordHistory(_) | K::SignInFailures(_) | K::SessionActivity(_) | K::LastUse(_) | K::OwnerSignIn(_) => Local(Drill::NotNeeded),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
+        K::CallSettings => Local(Compares(Function::Calls)), K::LiveCall(..) => Local(Drill::NotNeeded),
         K::SitePeer(_) => Local(Drill::Links),
         K::ErasureScan | K::ErasureProgress(_) | K::ErasureTask(..) => Local(Drill::NotNeeded),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),

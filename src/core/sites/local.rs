@@ -27,6 +27,8 @@ pub enum Function {
     SlashCommands,
     /// Model servers and the MCP endpoint.
     Ai,
+    /// Voice and video calls.
+    Calls,
 }
 
 /// How a drill compares a kind of local record.

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use holdfast_base::clock::now_ms;
 use holdfast_core::event::Root;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::indexes::threads::Selection;
 use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Node;
@@ -95,4 +95,12 @@ fn announce(view: &dyn View, hub: &Hub, change: Change) -> Result<(), ViewError>
             Ok(())
         }
     }
+}
+
+/// Whether a message notifies a user with a sound now, even if it has been read. A call rings then.
+///
+/// # Errors
+/// A failing state.
+pub fn alerts(view: &dyn View, hub: &Hub, user: UserId, (id, seq): (ChannelId, u64)) -> Result<bool, ViewError> {
+    Ok(Note::find(view, hub, user, (Source::Stream(id), seq))?.is_some() && !is_in_quiet_hours(view, user, now_ms())?)
 }

@@ -290,6 +290,7 @@ fn fits_the_reserve(envelope: &Envelope) -> bool {
                 | Command::UseFactor(_)
                 | Command::NoteAudit(_)
                 | Command::Scrub(_)
+                | Command::VoiceCall(_)
                 | Command::Feed(_)
         )
     )

@@ -28,6 +28,7 @@ const fn names(function: Function) -> (&'static str, &'static str) {
         Function::OutgoingWebhooks => ("outgoing_webhooks", "outgoing webhooks"),
         Function::SlashCommands => ("slash_commands", "slash commands"),
         Function::Ai => ("ai", "AI"),
+        Function::Calls => ("calls", "calls"),
     }
 }
 
@@ -39,6 +40,7 @@ fn parts(view: &dyn View, function: Function) -> Result<Option<BTreeSet<String>>
     let any = |parts: BTreeSet<String>| (!parts.is_empty()).then_some(parts);
     Ok(match function {
         Function::Email => notices::mail_rules(view)?.settings.on.then(BTreeSet::new),
+        Function::Calls => holdfast_core::voice_calls::settings(view)?.enabled.then(BTreeSet::new),
         Function::Phones => notices::phone_rules(view)?.on.then(BTreeSet::new),
         Function::Syslog => view.row::<rows::Syslog>(Key::Syslog)?.is_some_and(|row| row.on).then(BTreeSet::new),
         Function::Backups => {

@@ -60,6 +60,7 @@ async fn examined(app: &AdminState) -> Result<Report, ApiError> {
         };
         let mut report = examine_all(patient)?;
         report.add_sites(&serde_json::json!(crate::overview::sites::SitesStatus::of(&app).ok()));
+        report.add_calls(&app.calls.status());
         *last = Some((Instant::now(), report.clone()));
         Ok::<_, std::io::Error>(report)
     });

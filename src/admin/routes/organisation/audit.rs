@@ -213,6 +213,8 @@ const ACTIONS: &[&str] = &[
     "slash.update",
     "support.bundle",
     "syslog.update",
+    "calls.update",
+    "call.remove_participant",
     "update.accept",
     "update.back",
     "update.begin",

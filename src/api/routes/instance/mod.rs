@@ -4,7 +4,7 @@ mod events;
 pub(crate) mod server;
 pub(crate) mod sites;
 pub mod welcome;
-pub(crate) mod ws;
+pub mod ws;
 
 use utoipa_axum::router::OpenApiRouter;
 

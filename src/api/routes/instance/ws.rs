@@ -95,7 +95,7 @@ pub(crate) async fn upgrade(
 }
 
 /// The answer to a request for a WebSocket.
-pub(crate) fn handshake(headers: &HeaderMap) -> Result<Response, ApiError> {
+pub fn handshake(headers: &HeaderMap) -> Result<Response, ApiError> {
     let asked = has_token(headers, header::CONNECTION, "upgrade") && has_token(headers, header::UPGRADE, "websocket");
     let key = headers.get(header::SEC_WEBSOCKET_KEY).filter(|key| key.len() == 24);
     let (Some(key), true) = (key, asked) else {

@@ -93,6 +93,7 @@ pub(super) fn check_filled(
     };
     if let Some(beside) = &command.extras {
         extras::check(view, ChannelId(command.channel), beside)?;
+        crate::voice_calls::check_start(view, sender, &stream, &beside.data)?;
     }
     Ok(stream)
 }
@@ -246,6 +247,11 @@ pub(crate) fn edit(ctx: &mut Context<'_>, command: &EditMessage) -> Ruled<Reply>
         && crate::machine::has_fourth_rules(&ctx.changes)?
     {
         return Err(RefusalCode::PollNotEditable.into());
+    }
+    if crate::voice_calls::of_message(&ctx.changes, (id, command.seq))?.is_some()
+        && crate::machine::has_fourth_rules(&ctx.changes)?
+    {
+        return Err(RefusalCode::Forbidden.into());
     }
     check_edit_window(ctx, &message)?;
     if let Some(calls) = &command.calls {

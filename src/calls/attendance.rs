@@ -1,0 +1,105 @@
+//! Who is in a call at this node, and when the call is over.
+
+use std::time::{Duration, Instant};
+
+use holdfast_core::ids::UserId;
+
+use crate::limits::{EMPTY_MAX, RINGING};
+
+#[derive(Default)]
+pub(crate) struct Attendance {
+    /// Since when this node has hosted the call without a break.
+    hosted: Option<Instant>,
+    /// One entry for each connection.
+    present: Vec<UserId>,
+    /// Users who may return, and since when they are away.
+    awaited: Vec<(UserId, Instant)>,
+    last_departure: Option<Instant>,
+    /// A user has hung up, and nobody has arrived since.
+    has_hang_up: bool,
+}
+
+impl Attendance {
+    /// This node hosts the call. If that is new, everyone who has `joined` may be on the way here.
+    pub(crate) fn host(&mut self, joined: impl FnOnce() -> Vec<UserId>, now: Instant) {
+        if self.hosted.is_none() {
+            let awaited =
+                joined().into_iter().filter(|user| !self.present.contains(user)).map(|user| (user, now)).collect();
+            *self = Self { hosted: Some(now), awaited, present: std::mem::take(&mut self.present), ..Self::default() };
+        }
+    }
+
+    pub(crate) const fn stop_hosting(&mut self) {
+        self.hosted = None;
+    }
+
+    pub(crate) fn arrive(&mut self, user: UserId) {
+        self.present.push(user);
+        self.awaited.retain(|(other, _)| *other != user);
+        self.has_hang_up = false;
+    }
+
+    pub(crate) fn depart(&mut self, user: UserId, has_hung_up: bool, now: Instant) {
+        if let Some(index) = self.present.iter().position(|other| *other == user) {
+            self.present.swap_remove(index);
+        }
+        if !self.present.contains(&user) {
+            self.awaited.extend((!has_hung_up).then_some((user, now)));
+            self.last_departure = Some(now);
+            self.has_hang_up |= has_hung_up;
+        }
+    }
+
+    pub(crate) fn is_over(&self, is_direct: bool, now: Instant) -> bool {
+        let Some(hosted) = self.hosted else { return false };
+        let waited = now.saturating_duration_since(self.last_departure.unwrap_or(hosted));
+        let awaits_nobody = self.has_hang_up && self.awaited.iter().all(|(_, since)| now >= *since + EMPTY_MAX);
+        self.present.is_empty() && (awaits_nobody || waited >= EMPTY_MAX)
+            || is_direct && (self.has_hang_up || self.present.len() < 2 && waited >= RINGING)
+    }
+
+    pub(crate) fn since_last_departure(&self) -> Option<Duration> {
+        self.last_departure.map(|at| at.elapsed())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn call(joined: &[u64], present: &[u64], now: Instant) -> Attendance {
+        let mut attendance = Attendance::default();
+        attendance.host(|| joined.iter().copied().map(UserId).collect(), now);
+        present.iter().for_each(|user| attendance.arrive(UserId(*user)));
+        attendance
+    }
+
+    #[test]
+    fn a_direct_call_ends_with_the_first_hang_up_and_any_other_with_the_last() {
+        let now = Instant::now();
+        let mut attendance = call(&[], &[1, 2, 2], now);
+        attendance.depart(UserId(2), false, now);
+        assert!(!attendance.is_over(true, now + RINGING), "the second has changed devices");
+        attendance.depart(UserId(1), true, now);
+        assert!(attendance.is_over(true, now) && !attendance.is_over(false, now + RINGING));
+        attendance.depart(UserId(2), true, now);
+        assert!(attendance.is_over(false, now));
+    }
+
+    #[test]
+    fn a_call_waits_for_an_answer_and_for_those_who_have_not_hung_up() {
+        let now = Instant::now();
+        let ringing = call(&[], &[1], now);
+        assert!(!ringing.is_over(true, now + EMPTY_MAX) && ringing.is_over(true, now + RINGING));
+        let (mut moved, mut lost, restored) =
+            (call(&[1, 2], &[1], now), call(&[], &[1, 2], now), call(&[1, 2], &[], now));
+        moved.depart(UserId(1), true, now);
+        lost.depart(UserId(2), false, now);
+        lost.depart(UserId(1), true, now);
+        for mut attendance in [moved, lost, restored] {
+            assert!(!attendance.is_over(false, now + EMPTY_MAX / 2) && attendance.is_over(false, now + EMPTY_MAX));
+            attendance.stop_hosting();
+            assert!(!attendance.is_over(false, now + EMPTY_MAX), "only the host ends a call");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! Listing, starting and declining calls.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use holdfast_api::extract::{Authed, Json, Place};
+use holdfast_api::{ApiError, App, Problem};
+use holdfast_base::clock::now_ms;
+use holdfast_core::ids::{ChannelId, MessageId, UserId};
+use holdfast_core::keys::Key;
+use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::sites::{profile, takeover};
+use holdfast_core::view::View as _;
+use holdfast_core::voice_calls::commands::Action;
+use holdfast_core::voice_calls::{self, OngoingCall, VoiceCall};
+use holdfast_services::notifications::pages;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::hosts::{CallNode, Hosts};
+use crate::{Calls, limits};
+
+/// A call as one user sees it.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct CallEntry {
+    /// The call.
+    #[serde(flatten)]
+    call: VoiceCall,
+    /// How much longer it rings for the user, in milliseconds.
+    ring_ms: u64,
+    /// The name of its site; null: this one.
+    #[schema(required = true)]
+    site_name: Option<String>,
+    /// The origins of that site.
+    site_addresses: Vec<String>,
+}
+
+/// The calls in a user's conversations.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct CallList {
+    /// The user may start calls at this site.
+    enabled: bool,
+    /// The participants of a full call.
+    participants_max: u32,
+    /// The data nodes, for test calls.
+    nodes: Vec<CallNode>,
+    /// The calls in progress.
+    items: Vec<CallEntry>,
+}
+
+/// A call to start.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CallCreate {
+    /// A call of another site that cannot be reached. This site stops listing it.
+    #[schema(value_type = Option<String>)]
+    replaces: Option<MessageId>,
+}
+
+fn describe(app: &App, user: UserId, ongoing: &OngoingCall) -> Result<CallEntry, ApiError> {
+    let view = app.node.projection();
+    let call = ongoing.describe(view)?;
+    // Another site's clock may be ahead.
+    let since_ms = ongoing.message(view)?.received_ms;
+    let age_ms = now_ms().saturating_sub(if since_ms > 0 { since_ms } else { call.started_ms });
+    let left_ms = (limits::RINGING.as_millis() as u64).saturating_sub(age_ms);
+    let rings = left_ms > 0
+        && !call.joined.contains(&user)
+        && !call.declined.contains(&user)
+        && (call.site.is_some() || voice_calls::admit(view, user, call.channel_id, call.id).is_ok())
+        && pages::alerts(view, &app.hub, user, (call.channel_id, call.seq))?;
+    Ok(CallEntry {
+        ring_ms: if rings { left_ms } else { 0 },
+        site_name: call.site.map(|site| takeover::info(view, site)).transpose()?.map(|info| info.name),
+        site_addresses: call.site.map(|site| profile::of(view, site)).transpose()?.unwrap_or_default().addresses,
+        call,
+    })
+}
+
+/// Lists the calls in progress in the user's conversations.
+#[utoipa::path(get, path = "/calls", tag = "calls", security(("bearer" = [])),
+    responses((status = 200, body = CallList), (status = "4XX", body = Problem)))]
+pub(crate) async fn list(State(calls): State<Calls>, user: Authed) -> Result<axum::Json<CallList>, ApiError> {
+    let (view, mut items) = (calls.app.node.projection(), Vec::new());
+    for call in OngoingCall::list(view, None)? {
+        if view.get(&Key::Member(call.channel, user.id()))?.is_some() {
+            items.push(describe(&calls.app, user.id(), &call)?);
+        }
+    }
+    let enabled = voice_calls::require_enabled(view, user.id()).is_ok();
+    let nodes = if enabled { Hosts::of(&calls.app).nodes } else { Vec::new() };
+    Ok(axum::Json(CallList { enabled, participants_max: voice_calls::settings(view)?.participants_max, nodes, items }))
+}
+
+/// Starts a call, unless the conversation has one. Participants join it on the WebSocket `/calls/ws`.
+#[utoipa::path(post, path = "/channels/{channel_id}/calls", tag = "calls", request_body = CallCreate,
+    params(("channel_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 200, body = CallEntry, description = "The call in progress."), (status = 201, body = CallEntry),
+    (status = "4XX", body = Problem)))]
+pub(crate) async fn start(
+    State(calls): State<Calls>,
+    user: Authed,
+    Place(channel): Place<ChannelId>,
+    Json(body): Json<CallCreate>,
+) -> Result<(StatusCode, axum::Json<CallEntry>), ApiError> {
+    let (app, view) = (&calls.app, calls.app.node.projection());
+    // Older rules would take the message without starting a call.
+    voice_calls::require_enabled(view, user.id())?;
+    if let Some(unreachable) = body.replaces {
+        app.act(user.caller(), Action::Dismiss(()).on(channel, unreachable)).await?;
+    }
+    let command = voice_calls::start_command(view, channel, uuid::Uuid::new_v4().as_bytes().to_vec().into())?;
+    let status = match app.act(user.caller(), command).await {
+        Ok(_) => StatusCode::CREATED,
+        Err(error) if error.code() == RefusalCode::CallInProgress.as_str() => StatusCode::OK,
+        Err(error) => return Err(error),
+    };
+    let call =
+        OngoingCall::list(view, Some(channel))?.into_iter().next().ok_or(Refusal::from(RefusalCode::CallEnded))?;
+    Ok((status, axum::Json(describe(app, user.id(), &call)?)))
+}
+
+/// Declines a call on all of the user's devices. That ends a direct call, and one that its starter declines before anyone has joined.
+#[utoipa::path(post, path = "/channels/{channel_id}/calls/{call_id}/decline", tag = "calls",
+    params(("channel_id" = String, Path), ("call_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn decline(
+    State(calls): State<Calls>,
+    user: Authed,
+    Place((channel, call)): Place<(ChannelId, MessageId)>,
+) -> Result<StatusCode, ApiError> {
+    calls.app.act(user.caller(), Action::Decline(()).on(channel, call)).await.map(|_| StatusCode::NO_CONTENT)
+}
+
+/// Removes a member for the rest of a call. For the moderators of its channel.
+#[utoipa::path(delete, path = "/channels/{channel_id}/calls/{call_id}/participants/{user_id}", tag = "calls",
+    params(("channel_id" = String, Path), ("call_id" = String, Path), ("user_id" = String, Path)), security(("bearer" = [])),
+    responses((status = 204), (status = "4XX", body = Problem)))]
+pub(crate) async fn remove_participant(
+    State(calls): State<Calls>,
+    user: Authed,
+    Place((channel, call, target)): Place<(ChannelId, MessageId, UserId)>,
+) -> Result<StatusCode, ApiError> {
+    calls.app.act(user.caller(), Action::Remove(target.0).on(channel, call)).await.map(|_| StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,155 @@
+//! A signalling connection after its answer. It is idle until it joins, which it may only at the call's host.
+
+use std::convert::Infallible;
+use std::time::Instant;
+
+use holdfast_api::ApiError;
+use holdfast_core::ids::{MessageId, UserId};
+use holdfast_core::voice_calls::commands::Action;
+use holdfast_services::actions::sign_in_rules;
+use holdfast_sfu::{Connection, Control, Join, Lease, Sending, Status};
+
+use super::access::{Credentials, Grant};
+use super::socket::{End, Notice, Request, Socket};
+use super::{media_error, not_active};
+use crate::hosts::Hosts;
+use crate::{Calls, limits};
+
+pub(super) struct Link<'a> {
+    calls: &'a Calls,
+    socket: &'a mut Socket,
+    credentials: Credentials,
+    media: Connection,
+    /// What the client has been sent.
+    shown: Status,
+    joined: Option<(MessageId, UserId)>,
+    has_hung_up: bool,
+    lease_end: Instant,
+}
+
+impl<'a> Link<'a> {
+    pub(super) fn new(calls: &'a Calls, socket: &'a mut Socket, credentials: Credentials, media: Connection) -> Self {
+        Self {
+            calls,
+            socket,
+            credentials,
+            media,
+            shown: Status::default(),
+            joined: None,
+            has_hung_up: false,
+            lease_end: Instant::now(),
+        }
+    }
+
+    pub(super) async fn run(mut self) -> Result<Infallible, End> {
+        let (mut pulse, mut messages) = (self.calls.pulse.subscribe(), 0);
+        self.renew(&Hosts::of(&self.calls.app)).await?;
+        loop {
+            tokio::select! {
+                _ = pulse.changed() => {
+                    let hosts = pulse.borrow_and_update().clone();
+                    messages = 0;
+                    self.renew(&hosts).await?;
+                }
+                status = self.media.changed() => self.show(status.map_err(media_error)?).await?,
+                request = self.socket.receive() => {
+                    messages += 1;
+                    if messages > limits::MESSAGES_PER_PULSE_MAX {
+                        return Err(ApiError::too_many_changes(1).into());
+                    }
+                    self.handle(request?).await?;
+                }
+            }
+        }
+    }
+
+    /// Checks access, extends the lease and sends the route. A node that has lost the call goes on forwarding until the lease
+    /// ends, which covers the time until the participants have moved.
+    async fn renew(&mut self, hosts: &Hosts) -> Result<(), End> {
+        let grant = self.credentials.check(&self.calls.app)?;
+        let Some((call, seat)) = grant.call else { return Ok(()) };
+        let route = hosts.route(&call.row);
+        if route.hosting || self.joined.is_none() {
+            self.lease_end = Instant::now() + limits::LEASE;
+        }
+        if route.hosting && self.joined.is_some() {
+            sign_in_rules::note_activity(&self.calls.app.node, grant.caller.session());
+        }
+        self.media.renew(Lease { until: self.lease_end, may_send: seat.write().is_ok() });
+        self.socket.send(Notice::Route(route)).await
+    }
+
+    async fn show(&mut self, status: Status) -> Result<(), End> {
+        let old = std::mem::replace(&mut self.shown, status);
+        let new = &self.shown;
+        let notices = [
+            (new.mutes != old.mutes, Notice::Muted),
+            (new.screen_replacements != old.screen_replacements, Notice::ScreenReplaced),
+            (new.participants != old.participants, Notice::Participants { items: &new.participants }),
+            (new.slots != old.slots, Notice::Slots(&new.slots)),
+        ];
+        for (has_changed, notice) in notices {
+            if has_changed {
+                self.socket.send(notice).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn handle(&mut self, request: Request) -> Result<(), End> {
+        let control = match request {
+            Request::Join { device, rejoin, sending } if self.joined.is_none() => {
+                return Ok(self.join(device, rejoin, sending).await?);
+            }
+            Request::Hello { .. } | Request::Join { .. } => {
+                return Err(ApiError::invalid_body("hello and join are sent once".to_owned()).into());
+            }
+            Request::State(sending) => Control::Send(sending),
+            Request::View(view) => Control::View(view),
+            Request::Mute { user_id } => match self.credentials.check(&self.calls.app)?.call {
+                Some((_, seat)) if seat.moderate().is_ok() => Control::Mute(user_id),
+                // A moderator who has just been demoted stays in the call.
+                _ => return Ok(()),
+            },
+            Request::Leave => {
+                self.has_hung_up = true;
+                return Err(End::Closed);
+            }
+        };
+        Ok(self.media.control(control).await.map_err(media_error)?)
+    }
+
+    async fn join(&mut self, device: String, rejoin: bool, sending: Sending) -> Result<(), ApiError> {
+        let app = &self.calls.app;
+        let Grant { caller, participants_max, call } = self.credentials.check(app)?;
+        let (call, _) = call.ok_or_else(|| ApiError::invalid_body("a test call cannot be joined".to_owned()))?;
+        if !Hosts::of(app).is_hosting(&call.row) {
+            return Err(not_active());
+        }
+        let (user, joined) = (caller.user(), call.record(app.node.projection())?.joined);
+        let join = Join { room: call.id.0, user: user.to_string().into(), device, rejoin, participants_max, sending };
+        self.media.join(join).await.map_err(media_error)?;
+        let is_first = !joined.contains(&user);
+        {
+            let mut all = self.calls.attendance.lock();
+            let attendance = all.entry(call.id).or_default();
+            attendance.host(|| joined, Instant::now());
+            attendance.arrive(user);
+        }
+        self.joined = Some((call.id, user));
+        if is_first {
+            app.act(caller, Action::Join(()).on(call.channel, call.id)).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Drop for Link<'_> {
+    fn drop(&mut self) {
+        if let Some((call, user)) = self.joined
+            && let Some(attendance) = self.calls.attendance.lock().get_mut(&call)
+        {
+            attendance.depart(user, self.has_hung_up, Instant::now());
+        }
+    }
+}

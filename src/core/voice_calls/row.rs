@@ -1,0 +1,46 @@
+//! The rows of calls.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The call settings of this site.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CallSettings {
+    /// Counts the changes; for `If-Match`.
+    #[prost(uint64, tag = "1")]
+    #[serde(skip)]
+    pub version: u64,
+    /// Calls are on, and every node opens its media port.
+    #[prost(bool, tag = "2")]
+    pub enabled: bool,
+    /// Calls at once: 1 to 500.
+    #[prost(uint32, tag = "3")]
+    pub calls_max: u32,
+    /// Participants of one call: 2 to 100.
+    #[prost(uint32, tag = "4")]
+    pub participants_max: u32,
+    /// Bots and the users of apps may take part.
+    #[prost(bool, tag = "5")]
+    pub allow_apps: bool,
+}
+
+/// A call in progress. Of a call at another site, only `seq` is set.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct LiveCall {
+    /// Its message.
+    #[prost(uint64, tag = "1")]
+    pub seq: u64,
+    /// The node of a cluster that hosts it. In a pair the active node does.
+    #[prost(uint32, tag = "2")]
+    pub host: u32,
+    /// Counts its hosts; 0 until the first participant connects.
+    #[prost(uint64, tag = "3")]
+    pub generation: u64,
+    /// When the second participant joined, in Unix milliseconds; 0: not yet.
+    #[prost(uint64, tag = "4")]
+    pub answered_ms: u64,
+    /// The users whom a moderator has removed.
+    #[prost(fixed64, repeated, tag = "5")]
+    pub removed: Vec<u64>,
+}
