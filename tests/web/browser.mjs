@@ -19,10 +19,10 @@ export const FLAGS = [
   "--disable-sync",
 ];
 
-/** Only the `whole` browser has notifications, and windows that lose the focus. The bare one takes a quarter less time. */
-export function launch({ whole = false, flags = [] } = {}) {
+/** Only the `whole` browser has notifications, and windows that lose the focus. The bare one takes a quarter less time. `wrap` gives a script that starts it. */
+export function launch({ whole = false, flags = [], wrap = (path) => path } = {}) {
   const debians = whole ? "/usr/bin/chromium" : "/usr/bin/chromium-headless-shell";
-  return chromium.launch({ executablePath: process.env.HOLDFAST_CHROMIUM ?? debians, args: [...FLAGS, ...flags] });
+  return chromium.launch({ executablePath: wrap(process.env.HOLDFAST_CHROMIUM ?? debians), args: [...FLAGS, ...flags] });
 }
 
 /** The client's texts in one language: those of every page, and of these parts. */

@@ -41,10 +41,10 @@ export const until = patience(START_MS);
 
 export class Machine {
   /** `port` is for browsers, `pairPort` for the other machines. */
-  constructor({ folder, program, port, pairPort }) {
-    Object.assign(this, { folder, port, pairPort });
-    this.url = `https://127.0.0.1:${port}`;
-    this.pairAddress = `127.0.0.1:${pairPort}`;
+  constructor({ folder, program, port, pairPort, host = "127.0.0.1" }) {
+    Object.assign(this, { folder, host, port, pairPort });
+    this.url = `https://${host}:${port}`;
+    this.pairAddress = `${host}:${pairPort}`;
     mkdirSync(folder, { recursive: true });
     symlinkSync(resolve(program), `${folder}/holdfast`);
   }
@@ -52,7 +52,7 @@ export class Machine {
   /** The ports are all that a machine of its own would not need. */
   configure(more = "") {
     mkdirSync(`${this.folder}/data`, { mode: 0o700 });
-    const server = `[server]\nlisten = "127.0.0.1:${this.port}"\npublic_url = "${this.url}"\n`;
+    const server = `[server]\nlisten = "${this.host}:${this.port}"\npublic_url = "${this.url}"\n`;
     writeFileSync(`${this.folder}/data/holdfast.toml`, `${server}[pair]\nlisten = "${this.pairAddress}"\n${more}`);
     return this;
   }

@@ -6,6 +6,7 @@ mod assistants;
 mod cluster_console;
 mod embed;
 mod sites;
+mod voice_calls;
 
 use std::fs::File;
 use std::path::{Path, PathBuf};

@@ -9,7 +9,7 @@ import { ask, useServer } from "./people.mjs";
 export class SiteMachine extends Machine {
   constructor({ name, ports: [port, pairPort, sitePort], ...machine }) {
     super({ ...machine, port, pairPort });
-    Object.assign(this, { name, siteAddress: `127.0.0.1:${sitePort}` });
+    Object.assign(this, { name, siteAddress: `${this.host}:${sitePort}` });
     this.configure(`[sites]\nlisten = "${this.siteAddress}"\n`);
   }
 

@@ -1,0 +1,109 @@
+// Functions that run in the page: synthetic devices, and measurements of what the page plays and shows.
+
+/** The microphone gives a tone. Pictures have the person's colour at the top, a mark that changes with each frame below, and optional noise. */
+export function installDevices({ hertz, colour }) {
+  const devices = { opened: [], hasNoise: false };
+  globalThis.devices = devices;
+  const tone = () => {
+    const context = new AudioContext();
+    const output = new MediaStreamAudioDestinationNode(context, { channelCount: 1 });
+    const oscillator = new OscillatorNode(context, { frequency: hertz });
+    const volume = new GainNode(context, { gain: 0.2 });
+    // Opus takes a steady tone for background noise, and stops sending it.
+    const tremolo = new OscillatorNode(context, { frequency: 4 });
+    tremolo.connect(new GainNode(context, { gain: 0.12 })).connect(volume.gain);
+    oscillator.connect(volume).connect(output);
+    for (const source of [oscillator, tremolo]) source.start();
+    return [output.stream, () => context.close()];
+  };
+  const picture = (width, height, framesPerSecond) => {
+    const canvas = Object.assign(document.createElement("canvas"), { width, height });
+    const pen = canvas.getContext("2d", { alpha: false });
+    const paint = (fillStyle, ...box) => Object.assign(pen, { fillStyle }).fillRect(...box);
+    let frame = 0;
+    const timer = setInterval(() => {
+      frame += 1;
+      paint(colour, 0, 0, width, height);
+      paint(`hsl(0 0% ${(frame % 5) * 25}%)`, 0, height - 80, 80, 80);
+      if (!devices.hasNoise) return;
+      const noise = pen.createImageData(128, 128);
+      crypto.getRandomValues(noise.data);
+      pen.putImageData(noise, 200, 100);
+    }, 1_000 / framesPerSecond);
+    return [canvas.captureStream(), () => clearInterval(timer)];
+  };
+  const open = ([stream, release]) => {
+    const [track] = stream.getTracks();
+    track.stop = () => {
+      MediaStreamTrack.prototype.stop.call(track);
+      release();
+    };
+    devices.opened.push(track);
+    return stream;
+  };
+  if (!navigator.mediaDevices) return;
+  const getUserMedia = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+  navigator.mediaDevices.getUserMedia = async (constraints) => {
+    // The browser still checks the permission and the constraints.
+    (await getUserMedia(constraints)).getTracks()[0].stop();
+    return open(constraints.audio ? tone() : picture(640, 360, 4));
+  };
+  navigator.mediaDevices.getDisplayMedia = async () => open(picture(1920, 1080, 1));
+}
+
+export function installProbes() {
+  const AUDIBLE_DB = -50;
+  const players = new Set();
+  const analysers = new WeakMap();
+  const ringtones = [];
+  const connections = [];
+  let context;
+  const spy = ({ prototype }, method, note) => {
+    const original = prototype[method];
+    prototype[method] = function (...values) {
+      note(this);
+      return original.apply(this, values);
+    };
+  };
+  spy(HTMLAudioElement, "play", (player) => players.add(player));
+  spy(AudioBufferSourceNode, "start", (source) => ringtones.push(source));
+  spy(RTCPeerConnection, "setRemoteDescription", (connection) => connections.push(connection));
+  const spectrumOf = ({ srcObject: stream }) => {
+    context ??= new AudioContext();
+    if (!analysers.has(stream)) {
+      const source = context.createMediaStreamSource(stream);
+      analysers.set(stream, { source, analyser: source.connect(new AnalyserNode(context, { smoothingTimeConstant: 0 })) });
+    }
+    const { analyser } = analysers.get(stream);
+    const decibels = new Float32Array(analyser.frequencyBinCount);
+    analyser.getFloatFrequencyData(decibels);
+    return (hertz) => decibels[Math.round((hertz * analyser.fftSize) / context.sampleRate)];
+  };
+  const pathOf = async (connection) => {
+    const stats = await connection.getStats();
+    const { selectedCandidatePairId } = [...stats.values()].find(({ type }) => type === "transport");
+    const { protocol, address, port } = stats.get(stats.get(selectedCandidatePairId).remoteCandidateId);
+    return { protocol, address, port, sends: connection.getSenders().some(({ track }) => track) };
+  };
+  globalThis.probes = {
+    /** Those of the tones that are in the decoded sound of a playing element. */
+    audible(tones) {
+      const spectra = [...players].filter(({ srcObject, paused, muted }) => srcObject && !paused && !muted).map(spectrumOf);
+      return tones.filter((hertz) => spectra.some((level) => level(hertz) > AUDIBLE_DB));
+    },
+    rings: () => ringtones.some((source) => source.context.state === "running"),
+    paths: () => Promise.all(connections.filter(({ connectionState }) => connectionState === "connected").map(pathOf)),
+  };
+}
+
+/** The width, colour and mark of the frame that the first of these video elements shows. */
+export function readFrame([video]) {
+  if (!video?.videoWidth) return null;
+  const pen = new OffscreenCanvas(1, 1).getContext("2d");
+  const pixel = (y) => {
+    pen.drawImage(video, 8, y, 1, 1, 0, 0, 1, 1);
+    return [...pen.getImageData(0, 0, 1, 1).data.slice(0, 3)];
+  };
+  const colour = `#${pixel(8).map((value) => (value > 128 ? "f" : "0")).join("")}`;
+  return { width: video.videoWidth, colour, mark: Math.round(pixel(video.videoHeight - 8)[0] / 64) };
+}

@@ -1,0 +1,100 @@
+// One participant of three is behind a firewall, a slow line or NAT, or uses a virtual IP.
+import { allHear, newServer, openOffice, setUp, step } from "./callers.mjs";
+import assert from "node:assert/strict";
+import { appendFileSync, rmSync } from "node:fs";
+import { audit } from "../audit.mjs";
+import { addAddress, forwardPort } from "./lan.mjs";
+import { until } from "../machines.mjs";
+
+const MEDIA_PORT = 8447;
+/** How often sound and pictures are checked on the slow line. */
+const SLOW_ROUNDS = 8;
+
+const server = newServer("server");
+const [main, branch] = [await openOffice(), await openOffice()];
+async function serveOnAllAddresses() {
+  rmSync(`${server.folder}/data/run/address`, { force: true });
+  server.run(`./holdfast serve --listen 0.0.0.0:${server.port}`);
+  await server.listening();
+}
+await serveOnAllAddresses();
+const { olivia, marc, li, everyone, channel } = await setUp(server);
+server.command("calls", "enable");
+const zh = li.t;
+
+step("with UDP dropped, sound and pictures use TCP on the HTTPS port", async (t) => {
+  t.after(branch.drop("ipproto udp"));
+  await Promise.all(everyone.map((one) => one.open(one === li ? branch : main, server, channel)));
+  await olivia.start();
+  await marc.join();
+  await marc.hears(olivia);
+  const clickedMs = await li.join();
+  t.diagnostic(`from Join to sound without UDP: ${(await li.hears(olivia, marc)) - clickedMs} ms`);
+  await allHear(everyone);
+  for (const one of [olivia, li]) await one.control("camera_on");
+  await Promise.all([li.sees(olivia), olivia.sees(li)]);
+  const { protocol, port } = await li.path();
+  assert.deepEqual([protocol, port], ["tcp", server.port]);
+  await li.control("leave");
+});
+
+step("a receiver at 300 kbit/s keeps its sound, and the others keep their picture", async (t) => {
+  await li.join();
+  await olivia.page.evaluate(() => Object.assign(devices, { hasNoise: true }));
+  await Promise.all([li, marc].map((one) => one.sees(olivia, "tile", 640)));
+  t.after(branch.limitDownlink("300kbit"));
+  await until("less video on the slow line", () => li.page.locator("video").evaluateAll((all) => all.every(({ videoWidth }) => videoWidth < 640)));
+  for (let round = 0; round < SLOW_ROUNDS; round += 1) await Promise.all([li.hears(olivia, marc), marc.sees(olivia, "tile", 640)]);
+  await olivia.control("camera_off");
+  await li.control("leave");
+});
+
+step("media follows a virtual IP that is added while the server runs", async (t) => {
+  const address = addAddress();
+  t.after(branch.drop("to all"));
+  t.after(branch.allow(`to ${address}`));
+  await li.open(branch, { url: `https://${address}:${server.port}` }, channel);
+  await li.join();
+  await allHear(everyone);
+  await until("UDP", async () => (await li.path()).protocol === "udp");
+  assert.equal((await li.path()).address, address);
+  await li.control("leave");
+});
+
+const outside = { host: addAddress(), port: 30_000 };
+
+step("the call continues after a restart with another port, and a page that cannot reach it names the port", async () => {
+  appendFileSync(`${server.folder}/data/holdfast.toml`, `[calls]\nlisten = "${server.host}:${MEDIA_PORT}"\naddresses = ["${outside.host}:${outside.port}"]\n`);
+  server.kill();
+  await marc.reads(marc.t.calls.status.reconnecting);
+  await serveOnAllAddresses();
+  await until("the new port", async () => (await marc.path())?.port === MEDIA_PORT);
+  await allHear([olivia, marc]);
+  branch.drop(`dport ${MEDIA_PORT}`);
+  await li.join();
+  await li.page.getByRole("alert").filter({ hasText: `${server.host}:${MEDIA_PORT}` }).waitFor();
+  await li.hasReleasedDevices();
+  await audit(li.page, "calls-blocked", until);
+});
+
+step("media passes NAT, and a test call says which paths are blocked", async () => {
+  await forwardPort(outside, { host: server.host, port: MEDIA_PORT });
+  await li.press(zh.common.retry);
+  await allHear(everyone);
+  await until("UDP", async () => (await li.path()).protocol === "udp");
+  assert.equal((await li.path()).port, outside.port);
+  for (const one of everyone) await one.control("leave");
+
+  branch.drop("ipproto udp");
+  await li.page.setViewportSize({ width: 390, height: 844 });
+  await li.page.goto(`${server.url}/?dialog=preferences`);
+  await li.page.getByRole("tab", { name: zh.call.tab }).click();
+  await li.page.getByLabel(zh.calls.devices.microphone).selectOption({ index: 1 });
+  await li.press(zh.calls.test.start);
+  await li.hears(li);
+  const results = (name) => li.page.getByRole("row", { name }).getByRole("cell").allInnerTexts();
+  const { blocked, reachable } = zh.calls.test;
+  assert.deepEqual(await results(`${server.host}:${MEDIA_PORT}`), [blocked, blocked]);
+  assert.deepEqual(await results(`${outside.host}:${outside.port}`), [blocked, reachable]);
+  await audit(li.page, "calls-test", until);
+});

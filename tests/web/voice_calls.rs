@@ -1,0 +1,21 @@
+//! Calls between real browsers. Each script makes its own network namespaces, so it needs no free ports.
+
+#[test]
+fn people_ring_talk_and_share_a_screen() {
+    super::with_own_servers("voice-calls/talking.mjs", 0);
+}
+
+#[test]
+fn calls_cross_firewalls_nat_and_slow_lines() {
+    super::with_own_servers("voice-calls/networks.mjs", 0);
+}
+
+#[test]
+fn calls_continue_when_their_host_fails() {
+    super::with_own_servers("voice-calls/failover.mjs", 0);
+}
+
+#[test]
+fn calls_span_sites_and_survive_the_loss_of_one() {
+    super::with_own_servers("voice-calls/sites.mjs", 0);
+}
