@@ -239,6 +239,9 @@ bench: build ## Run all benchmarks of docs/BENCHMARKS.md at full size (takes hou
 bench-peers: build bench-servers ## Compare sends and fan-out with NATS and mosquitto
 	$(BINARY) bench peers
 
+bench-calls: build janus network ## Measure calls, and compare their CPU time with Janus
+	$(BINARY) bench calls
+
 bench-sdk: java $(if $(HOLDFAST),,build) ## Measure each SDK's failover time, send rate and memory
 	HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(BINARY)))" node tests/sdk/bench.mjs
 

@@ -602,12 +602,19 @@ field() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" | head -n 1; }
 
 tell_firewall() { # tell_firewall PORTS...
   if has firewall-cmd && firewall-cmd --state >/dev/null 2>&1; then
-    say "A firewall is on. Let people in:" "防火墙已开启，请放行端口："
-    for one in "$@"; do echo "  firewall-cmd --permanent --add-port=$one/tcp && firewall-cmd --reload"; done
+    allow() { printf '  firewall-cmd --permanent --add-port=%s && firewall-cmd --reload\n' "$@"; }
   elif has ufw && ufw status 2>/dev/null | grep -q '^Status: active'; then
-    say "A firewall is on. Let people in:" "防火墙已开启，请放行端口："
-    for one in "$@"; do echo "  ufw allow $one/tcp"; done
+    allow() { printf '  ufw allow %s\n' "$@"; }
+  else
+    return 0
   fi
+  say "A firewall is on. Let people in:" "防火墙已开启，请放行端口："
+  for one in "$@"; do allow "$one/tcp"; done
+  # A witness has no media port, and an older version no such command.
+  [ "$1" = "$port" ] && media_port=$("$program" calls port --data "$data" 2>/dev/null) || return 0
+  say "If you turn calls on (holdfast calls enable), also:" "如果开启通话（holdfast calls enable），还需要："
+  allow "$media_port/udp"
+  [ "$media_port" = "$port" ] || allow "$media_port/tcp"
 }
 
 tell_link() {

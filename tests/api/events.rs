@@ -72,7 +72,9 @@ async fn later(owner: &Person, member: &Person, (channel, ws): (&str, &mut Ws)) 
     member.vote(&member.simple_poll(direct).await, &[1]).await;
     member.api.put(&format!("/channels/{direct}/closed"), json!({"last_seq": 1})).await.expect(204);
     member.api.put("/me/keywords", json!({"keywords": ["storm"]})).await.expect(200);
-    for name in ["poll.voted", "poll.updated", "conversation.closed", "keywords.updated"] {
+    owner.set_calls(json!({})).await;
+    member.start_call(direct).await;
+    for name in ["poll.voted", "poll.updated", "conversation.closed", "keywords.updated", "call.updated"] {
         frames.push(ws.event(name).await);
     }
     let office = owner.channel("private", &[]).await;

@@ -55,6 +55,7 @@ mod rude;
 mod sending;
 mod sign_in_rules;
 mod upkeep;
+mod voice_calls;
 
 mod scheduled;
 mod search;

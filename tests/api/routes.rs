@@ -8,6 +8,7 @@ mod imports;
 mod retention;
 mod security;
 mod sites;
+mod voice_calls;
 
 use std::collections::BTreeSet;
 
@@ -98,7 +99,7 @@ impl Places {
             // None is set up: `backups.rs` does.
             "target" | "backup" | "drill" | "upload_id" | "file_id" | "picture" => "none".to_owned(),
             "emoji" => "%F0%9F%91%8D".to_owned(),
-            "job" | "export" | "approval_id" | "hold_id" => "77".to_owned(),
+            "job" | "export" | "approval_id" | "hold_id" | "call_id" => "77".to_owned(),
             "task" => "phones".to_owned(),
             other => panic!("a placeholder without a value: {other}"),
         }
@@ -167,6 +168,7 @@ pub(crate) fn all() -> Vec<Route> {
         cluster(),
         imports::routes(),
         security::routes(),
+        voice_calls::routes(),
         sites::routes(),
         apps::routes(),
         exports::routes(),

@@ -38,6 +38,7 @@ mod limits;
 mod text;
 
 mod archives;
+mod calls;
 mod frames;
 mod pdf;
 mod search;
@@ -45,6 +46,7 @@ mod spreadsheets;
 mod webhooks;
 
 static TARGET: LazyLock<fn(&[u8])> = LazyLock::new(|| match std::env::var("HOLDFAST_FUZZ").as_deref() {
+    Ok("calls") => calls::run,
     Ok("container") => archives::run_container,
     Ok("frames") => frames::run,
     Ok("mattermost") => archives::run_mattermost,
@@ -53,7 +55,7 @@ static TARGET: LazyLock<fn(&[u8])> = LazyLock::new(|| match std::env::var("HOLDF
     Ok("slack") => archives::run_slack,
     Ok("spreadsheets") => spreadsheets::run,
     Ok("webhooks") => webhooks::run,
-    _ => panic!("set HOLDFAST_FUZZ to container, frames, mattermost, pdf, search, slack, spreadsheets or webhooks"),
+    _ => panic!("set HOLDFAST_FUZZ to one of the targets in run.sh"),
 });
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| TARGET(input));

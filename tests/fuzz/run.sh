@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 
 seconds=${1:-600}
 targets=("${@:2}")
-[ ${#targets[@]} -gt 0 ] || targets=(webhooks search pdf spreadsheets frames container mattermost slack)
+[ ${#targets[@]} -gt 0 ] || targets=(webhooks search pdf spreadsheets frames container mattermost slack calls)
 out=$PWD/target/fuzz
 memory_mb=512
 

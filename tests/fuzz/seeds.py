@@ -17,6 +17,7 @@ SOURCES = {
     "pdf": ["src/media/text/pdf.rs", "src/media/text/font.rs", "src/media/text/cmap.rs"],
     "spreadsheets": ["src/base/input/table.rs", "src/base/input/workbook.rs", "src/base/input/shown.rs"],
     "frames": ["src/base/websocket_frame/tests.rs"],
+    "calls": ["src/sfu/sdp.rs"],
     "container": ["src/archive/container/*.rs"],
     "mattermost": ["src/archive/reader/mattermost/*.rs", "src/archive/reader/tests/mattermost.rs"],
     "slack": ["src/archive/reader/slack/*.rs", "src/archive/reader/tests/slack.rs"],

@@ -93,6 +93,7 @@ fn compliance_sample(step: Step, actor: Actor) -> Envelope {
         0 => (actor, super::compliance::sample()),
         1 => (actor, super::history::begin()),
         2 => (actor, super::retention::sample()),
+        3 if step.a & 1 == 1 => (actor, super::payloads::voice_calls::sample()),
         3 => (actor, super::payloads::security::sample()),
         4 => (actor, core::scrub::Action::Start(u64::MAX).into()),
         _ => (Actor::system(), super::erasure::sample()),

@@ -4,6 +4,7 @@
 mod actions;
 mod released;
 pub(crate) mod security;
+pub(crate) mod voice_calls;
 
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
@@ -201,7 +202,7 @@ fn put_off_samples() -> Vec<Command> {
     ]
     .into_iter()
     .chain(crate::replay::scheduled::samples(ID, OTHER))
-    .chain([security::sample()])
+    .chain([security::sample(), voice_calls::sample()])
     .chain([crate::replay::compliance::sample(), crate::replay::retention::sample()])
     .chain([holdfast::core::scrub::Action::Start(u64::MAX).into()])
     .chain([crate::replay::erasure::sample()])

@@ -201,6 +201,8 @@ const ACTS: Known = &[
             "duty.remove",
             "duty.separation",
             "sign_in.rules",
+            "calls.update",
+            "call.remove_participant",
             "user.disable_unused",
             "user.lock",
             "user.unlock",

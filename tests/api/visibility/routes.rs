@@ -42,6 +42,8 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/me/sign-in", SignedIn),
     ("/admin/duties", Auditors),
     ("/admin/sign-in", Auditors),
+    ("/calls", SignedIn),
+    ("/admin/calls", Auditors),
     ("/admin/mlps", Auditors),
     ("/presses", SignedIn),
     ("/me/keywords", Own),

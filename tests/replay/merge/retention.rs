@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use holdfast::core::command::{
-    CreateChannel, Decision, OpenDirect, OpenThread, PutMember, RULES, RaiseRules, RemoveMember, ResolveConflict,
+    CreateChannel, Decision, OpenDirect, OpenThread, PutMember, RULES, RaiseRules, React, RemoveMember, ResolveConflict,
 };
 use holdfast::core::compliance::commands::{Action as Approval, ApprovalRequest};
 use holdfast::core::compliance::terms::Terms;
@@ -152,6 +152,24 @@ fn a_tails_hold_on_a_person_covers_a_channel_that_they_left_on_the_other_side() 
     propose(&mut active, &tail.plan(&fork, base));
     active.expire_after(9);
     assert_eq!(active.preserved(), ["by another"]);
+}
+
+#[test]
+fn a_tails_hold_on_a_former_member_recovers_their_reaction_to_anothers_message() {
+    let (mut active, channel) = Side::with_policy();
+    let user = *State::of(&active.node).users.iter().find(|(_, row)| row.username == "mia").unwrap().0;
+    active.by_founder(Command::PutMember(PutMember { channel, user, role: None }));
+    active.say(channel, "by another");
+    active.run_as(
+        Actor { user, ..Actor::default() },
+        Command::React(React { channel, seq: 1, emoji: "👍".into(), back: false }),
+    );
+    active.by_founder(Command::RemoveMember(RemoveMember { channel, user }));
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    tail.order_hold(0, Hold { users: vec![user], ..Hold::default() });
+    active.expire_after(8);
+    propose(&mut active, &tail.plan(&fork, base));
+    assert_eq!(active.preserved(), ["👍"]);
 }
 
 #[test]

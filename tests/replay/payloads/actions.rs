@@ -54,6 +54,7 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
     let mut all = Vec::from(of_sites.map(|(name, action)| (name, Command::from(action))));
     all.extend(crate::replay::erasure::actions());
     all.extend(super::security::actions(ID));
+    all.extend(super::voice_calls::actions(ID));
     all.extend(crate::replay::compliance::actions(ID));
     all.extend(crate::replay::retention::actions(ID));
     all.extend([

@@ -16,6 +16,7 @@ mod revocations;
 mod security;
 mod traps;
 mod user_groups;
+mod voice_calls;
 mod world;
 
 use std::collections::BTreeSet;

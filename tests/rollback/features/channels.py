@@ -96,4 +96,15 @@ def sidebar(team: Team) -> Steps:
     team.ann.put("me/sidebar", sections=standard)
 
 
-FEATURES = [archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]
+def calls(team: Team) -> Steps:
+    settings = {"calls_max": 50, "participants_max": 50, "allow_apps": False}
+    team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=True, **settings)
+    channel = team.add_channel("public")
+    call = f"channels/{channel}/calls/{team.owner.post(f'channels/{channel}/calls')['id']}"
+    team.owner.delete(f"{call}/participants/{team.ann.id}")
+    team.owner.post(f"{call}/decline")
+    yield
+    team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=False, **settings)
+
+
+FEATURES = [calls, archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]

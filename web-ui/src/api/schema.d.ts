@@ -392,6 +392,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/calls": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The call settings and the media port. */
+        get: operations["get_call_settings"];
+        /** Replaces the call settings of this site. Turning calls off ends those in progress; a lower limit does not. */
+        put: operations["set_call_settings"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/certificate": {
         parameters: {
             query?: never;
@@ -2678,6 +2696,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/calls": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the calls in progress in the user's conversations. */
+        get: operations["list_calls"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/cases/{channel_id}": {
         parameters: {
             query?: never;
@@ -2880,6 +2915,57 @@ export interface paths {
         put: operations["set_channel_ai"];
         post?: never;
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/calls": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts a call, unless the conversation has one. Participants join it on the WebSocket `/calls/ws`. */
+        post: operations["start_call"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/calls/{call_id}/decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Declines a call on all of the user's devices. That ends a direct call, and one that its starter declines before anyone has joined. */
+        post: operations["decline_call"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/calls/{call_id}/participants/{user_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Removes a member for the rest of a call. For the moderators of its channel. */
+        delete: operations["remove_call_participant"];
         options?: never;
         head?: never;
         patch?: never;
@@ -7033,6 +7119,99 @@ export interface components {
          * @enum {string}
          */
         ButtonStyle: "default" | "primary" | "danger";
+        /** @description A call to start. */
+        CallCreate: {
+            /** @description A call of another site that cannot be reached. This site stops listing it. */
+            replaces?: string | null;
+        };
+        /** @description A call as one user sees it. */
+        CallEntry: components["schemas"]["VoiceCall"] & {
+            /**
+             * Format: int64
+             * @description How much longer it rings for the user, in milliseconds.
+             */
+            ring_ms: number;
+            /** @description The origins of that site. */
+            site_addresses: string[];
+            /** @description The name of its site; null: this one. */
+            site_name: string | null;
+        };
+        /** @description The calls in a user's conversations. */
+        CallList: {
+            /** @description The user may start calls at this site. */
+            enabled: boolean;
+            /** @description The calls in progress. */
+            items: components["schemas"]["CallEntry"][];
+            /** @description The data nodes, for test calls. */
+            nodes: components["schemas"]["CallNode"][];
+            /**
+             * Format: int32
+             * @description The participants of a full call.
+             */
+            participants_max: number;
+        };
+        /** @description A data node. */
+        CallNode: {
+            /** @description Its number. */
+            node: components["schemas"]["u16"];
+            /** @description Its origin. */
+            url: string;
+        };
+        /** @description The call settings of this site. */
+        CallSettings: {
+            /** @description Bots and the users of apps may take part. */
+            allow_apps: boolean;
+            /**
+             * Format: int32
+             * @description Calls at once: 1 to 500.
+             */
+            calls_max: number;
+            /** @description Calls are on, and every node opens its media port. */
+            enabled: boolean;
+            /**
+             * Format: int32
+             * @description Participants of one call: 2 to 100.
+             */
+            participants_max: number;
+        };
+        /** @description A call has started or ended, or a user has joined or declined it. */
+        CallUpdatedEvent: {
+            /** @description The call as it is now. */
+            call: components["schemas"]["VoiceCall"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            event: "call.updated";
+            /** @description The position to resume from. */
+            pos: string;
+        };
+        /** @description The call settings of this site, and their effect. */
+        CallsStatus: {
+            /** @description Bots and the users of apps may take part. */
+            allow_apps: boolean;
+            /** @description The calls in progress at this site. */
+            calls: number;
+            /**
+             * Format: int32
+             * @description The limit on calls at once.
+             */
+            calls_max: number;
+            /** @description Calls are on. */
+            enabled: boolean;
+            /** @description The node that answers. */
+            node: components["schemas"]["MediaStatus"];
+            /**
+             * Format: int32
+             * @description The limit on participants of one call.
+             */
+            participants_max: number;
+            /**
+             * Format: int64
+             * @description For `If-Match`.
+             */
+            version: number;
+        };
         /** @description A person of a directory beside an account that may be the same person's. */
         Candidate: {
             /** @description The sign-in name of the account. */
@@ -8448,7 +8627,7 @@ export interface components {
             took_ms: number;
         };
         /** @description What happened. The JSON form is what a WebSocket carries, with the log position added. */
-        DurableEvent: components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        DurableEvent: components["schemas"]["CallUpdatedEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description Who holds which duty. */
         Duties: {
             /** @description The users with a duty. */
@@ -11064,8 +11243,25 @@ export interface components {
          *       "event": "history",
          *       "history": "13907095858110791681"
          *     }
+         * @example {
+         *       "call": {
+         *         "channel_id": "1764316800000001024",
+         *         "declined": [],
+         *         "ended": false,
+         *         "id": "1764316800000009216",
+         *         "joined": [
+         *           "1764316800000000512"
+         *         ],
+         *         "seq": 4,
+         *         "site": null,
+         *         "started_by": "1764316800000000512",
+         *         "started_ms": 1798761600000
+         *       },
+         *       "event": "call.updated",
+         *       "pos": "4736"
+         *     }
          */
-        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
+        LiveEvent: components["schemas"]["AnswerPartEvent"] | components["schemas"]["CallUpdatedEvent"] | components["schemas"]["CaseUpdatedEvent"] | components["schemas"]["ChannelCreatedEvent"] | components["schemas"]["ChannelUpdatedEvent"] | components["schemas"]["ChatRulesUpdatedEvent"] | components["schemas"]["CommandAnsweredEvent"] | components["schemas"]["ConversationClosedEvent"] | components["schemas"]["DraftUpdatedEvent"] | components["schemas"]["FollowingUpdatedEvent"] | components["schemas"]["HistoryEvent"] | components["schemas"]["KeywordsUpdatedEvent"] | components["schemas"]["MemberAddedEvent"] | components["schemas"]["MemberRemovedEvent"] | components["schemas"]["MemberUpdatedEvent"] | components["schemas"]["MembersChangedEvent"] | components["schemas"]["MembershipUpdatedEvent"] | components["schemas"]["MessageConfirmedEvent"] | components["schemas"]["MessageCountsEvent"] | components["schemas"]["MessageCreatedEvent"] | components["schemas"]["MessagePinnedEvent"] | components["schemas"]["MessageReactedEvent"] | components["schemas"]["MessageSavedEvent"] | components["schemas"]["MessageUpdatedEvent"] | components["schemas"]["MessagesExpiredEvent"] | components["schemas"]["ModerationChangedEvent"] | components["schemas"]["NotificationEvent"] | components["schemas"]["PlannedUpdatedEvent"] | components["schemas"]["PollUpdatedEvent"] | components["schemas"]["PollVotedEvent"] | components["schemas"]["PresenceEvent"] | components["schemas"]["PressCreatedEvent"] | components["schemas"]["PressUpdatedEvent"] | components["schemas"]["ReadEvent"] | components["schemas"]["ReadByEvent"] | components["schemas"]["RepliesUpdatedEvent"] | components["schemas"]["ReplyPinnedEvent"] | components["schemas"]["SettingsUpdatedEvent"] | components["schemas"]["SidebarUpdatedEvent"] | components["schemas"]["StatusUpdatedEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["UnreadMarkedEvent"] | components["schemas"]["UserCreatedEvent"] | components["schemas"]["UserUpdatedEvent"] | components["schemas"]["WatchedEvent"] | components["schemas"]["WebhookUpdatedEvent"];
         /** @description An account that failed sign-ins have locked. */
         LockedAccount: {
             /** @description The display name. */
@@ -11358,6 +11554,23 @@ export interface components {
             display_name?: string | null;
             /** @description `en`, `zh-CN` or empty for the organisation's. */
             locale?: string | null;
+        };
+        /** @description The media port of a node. */
+        MediaStatus: {
+            /** @description The addresses that browsers try, beside that of their page. */
+            addresses: string[];
+            /** @description The calls that have participants here. */
+            calls: number;
+            /** @description Why it cannot be opened. */
+            error: string | null;
+            /** @description Its address and port, for UDP and TCP. */
+            listen: string;
+            /** @description The server listens there. Only a test call shows whether browsers reach it. */
+            open: boolean;
+            /** @description Their participants. */
+            participants: number;
+            /** @description Those of them on TCP, because UDP is blocked. */
+            tcp_participants: number;
         };
         /** @description A member of a channel, as others see it. */
         Member: {
@@ -16834,6 +17047,36 @@ export interface components {
             /** @description The user as it is now. */
             user: components["schemas"]["User"];
         };
+        /** @description A call as clients see it. */
+        VoiceCall: {
+            /** @description Its conversation. */
+            channel_id: string;
+            /** @description The first 50 users who have declined. */
+            declined: string[];
+            /** @description It is over. */
+            ended: boolean;
+            /** @description The ID of its message. */
+            id: string;
+            /** @description The first 120 users who have joined, including those who have left. */
+            joined: string[];
+            /**
+             * Format: int64
+             * @description The `seq` of its message.
+             */
+            seq: number;
+            /**
+             * Format: int32
+             * @description The site that hosts it; null: this one.
+             */
+            site: number | null;
+            /** @description Who started it. */
+            started_by: string;
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            started_ms: number;
+        };
         /** @description An answer to a poll. */
         VoteRequest: {
             /** @description In a sign-up list: up to 200 characters on one line. */
@@ -17821,6 +18064,60 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["BackupTestReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_call_settings: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallsStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_call_settings: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description The version in quotes */
+                "If-Match": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CallSettings"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallsStatus"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -22351,6 +22648,28 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    list_calls: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallList"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_case: {
         parameters: {
             query?: never;
@@ -22773,6 +23092,91 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["ChannelAi"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    start_call: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CallCreate"];
+            };
+        };
+        responses: {
+            /** @description The call in progress. */
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallEntry"];
+                };
+            };
+            201: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallEntry"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    decline_call: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                call_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    remove_call_participant: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+                call_id: string;
+                user_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

@@ -1,0 +1,100 @@
+//! Starting, ringing and ending calls, and the media port. `voice_media.rs` has their sound.
+
+use std::net::UdpSocket;
+
+use holdfast::node::now_ms;
+use serde_json::{Value, json};
+
+use crate::support::people::client_id;
+use crate::support::{Call, Options, Person, Server, until};
+
+async fn calls(person: &Person) -> Vec<Value> {
+    person.api.get("/calls").await.expect(200)["items"].as_array().unwrap().clone()
+}
+
+async fn rings(person: &Person) -> bool {
+    calls(person).await.iter().any(|call| call["ring_ms"] != 0)
+}
+
+async fn record(person: &Person, channel: &str) -> Value {
+    person.history(channel).await.pop().unwrap()["data"]["holdfast.call"].take()
+}
+
+#[tokio::test]
+async fn a_call_rings_by_the_notification_rule_until_it_is_declined() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let (mia, outsider) = (owner.invite("member", &[]).await, owner.invite("admin", &[]).await);
+    let channel = owner.channel("private", &[&mia]).await;
+    let path = format!("/channels/{channel}/calls");
+    owner.api.post(&path, json!({})).await.refused(409, "calls_disabled");
+    owner.set_calls(json!({})).await;
+    let call = owner.start_call(&channel).await;
+    assert_eq!(mia.api.post(&path, json!({})).await.expect(200)["id"], call);
+    outsider.api.post(&path, json!({})).await.refused(404, "channel_not_found");
+    assert!(calls(&outsider).await.is_empty() && !rings(&owner).await);
+    for (level, expected) in [("muted", false), ("mentions", false), ("all", true)] {
+        let change =
+            Call::new("PATCH", &format!("/api/v1/channels/{channel}/membership")).json(&json!({"notify": level}));
+        mia.api.send(change).await.expect(200);
+        assert_eq!(rings(&mia).await, expected, "{level}");
+    }
+    let minute = now_ms() / 60_000 % 1_440;
+    for (minutes, expected) in [(60, false), (0, true)] {
+        let hours = json!({"quiet_from": minute, "quiet_to": (minute + minutes) % 1_440, "mail_off": false, "time_zone": "UTC", "mail_address": ""});
+        mia.api.put("/me/notices", hours).await.expect(200);
+        assert_eq!(rings(&mia).await, expected);
+    }
+    mia.api.post(&format!("{path}/{call}/decline"), json!({})).await.expect(204);
+    assert!(!rings(&mia).await && calls(&mia).await.len() == 1);
+
+    let direct = owner.api.post("/channels/direct", json!({"user_id": mia.id})).await.expect(201);
+    let direct = direct["channel"]["id"].as_str().unwrap();
+    for (who, declined) in [(&mia, json!([mia.id])), (&owner, json!([]))] {
+        let call = owner.start_call(direct).await;
+        assert!(rings(&mia).await);
+        who.api.post(&format!("/channels/{direct}/calls/{call}/decline"), json!({})).await.expect(204);
+        assert_eq!(record(&mia, direct).await, json!({"joined": [], "declined": declined, "ended": true}));
+    }
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn calls_have_limits_and_end_with_their_message() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let mia = owner.invite("member", &[]).await;
+    let (news, hall) = (owner.channel("announcement", &[&mia]).await, owner.channel("public", &[&mia]).await);
+    owner.set_calls(json!({"calls_max": 1})).await;
+    mia.api.post(&format!("/channels/{news}/calls"), json!({})).await.refused(403, "channel_read_only");
+    let call = owner.start_call(&news).await;
+    let full = mia.api.post(&format!("/channels/{hall}/calls"), json!({})).await.expect(409);
+    assert_eq!((&full["code"], &full["limit"]), (&json!("too_many_calls"), &json!(1)));
+    let by_message =
+        json!({"client_id": client_id(), "body": "x", "data": {"holdfast.call": record(&mia, &news).await}});
+    mia.api.post(&format!("/channels/{hall}/messages"), by_message).await.refused(409, "too_many_calls");
+    mia.api.delete(&format!("/channels/{news}/calls/{call}/participants/{}", owner.id)).await.refused(403, "forbidden");
+    let message = format!("/channels/{news}/messages/1");
+    owner.api.patch(&message, 1, json!({"body": "hidden behind the card"})).await.refused(403, "forbidden");
+    owner.api.delete_version(&message, 1).await.expect(200);
+    assert!(calls(&mia).await.is_empty());
+    mia.start_call(&hall).await;
+    owner.set_calls(json!({"enabled": false})).await;
+    until("the call has ended", async || (record(&mia, &hall).await["ended"] == true).then_some(())).await;
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn the_media_port_is_open_only_while_calls_are_on() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let node = async || owner.api.get("/admin/calls").await.expect(200)["node"].take();
+    let listen = node().await["listen"].as_str().unwrap().to_owned();
+    let taken = UdpSocket::bind(&listen).expect("the server has not opened it");
+    assert_eq!(owner.set_calls(json!({})).await["node"]["open"], false);
+    until("the alarm is raised", async || owner.finding("calls_port").await).await;
+    assert!(owner.api.get("/admin/doctor").await.text().contains(&format!("the media port {listen} cannot be opened")));
+    drop(taken);
+    until("the port opens", async || (node().await["open"] == true).then_some(())).await;
+    assert!(UdpSocket::bind(&listen).is_err());
+    owner.set_calls(json!({"enabled": false})).await;
+    until("the port closes", async || UdpSocket::bind(&listen).ok()).await;
+    server.stop().await;
+}
