@@ -109,7 +109,7 @@ pub use report::{MemberReport, PairingReport};
 pub use report::{PairCondition, PairStatus};
 /// The earlier name of [`Group`].
 pub type PairHandle = Group;
-pub use service::{Group, PairError, PairOptions, PairService};
+pub use service::{Group, PairError, PairOptions, PairRuntime, PairService};
 pub use settings::{PairSettings, SettingsCache};
 pub use tunnel::Tunnel;
 pub use wire::one_line;

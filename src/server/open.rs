@@ -31,7 +31,7 @@ use holdfast_core::rows;
 use holdfast_core::view::ViewExt;
 use holdfast_media::derived::Derived;
 use holdfast_replication::pki::install_web_ca;
-use holdfast_replication::{Face, Group, PairService};
+use holdfast_replication::{Face, Group, PairRuntime, PairService};
 use holdfast_search::SearchIndex;
 use holdfast_services::auth::codes::Codes;
 use holdfast_services::auth::names::SignInNames;
@@ -83,8 +83,7 @@ impl Service {
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let (runtime, group) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &group), blobs.clone())?;
-        let pair_thread = runtime.spawn().map_err(failed)?;
-        wait_until_ready(&node, lone).await?;
+        let pair_thread = start_pair(runtime, &node, lone).await?;
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
         let (site, admission, socket) = (options.dir.identity().site, admission(&options), options.dir.admin_socket());
         let (updates, gossip) = (updates(&options, (&node, &group, &backups)), Gossip::new(&group));
@@ -145,12 +144,17 @@ impl Service {
     }
 }
 
-/// A node without a peer serves only once it is active.
-async fn wait_until_ready(node: &Node, lone: bool) -> Result<(), ServiceError> {
+/// Starts the replication thread. A node without a peer serves only once it is active.
+async fn start_pair(
+    runtime: PairRuntime,
+    node: &Node,
+    lone: bool,
+) -> Result<std::thread::JoinHandle<()>, ServiceError> {
+    let thread = runtime.spawn().map_err(failed)?;
     if lone {
         node.watch_role().wait_for(|role| *role == Role::Active).await.map_err(failed)?;
     }
-    Ok(())
+    Ok(thread)
 }
 
 fn updates(options: &ServiceOptions, (node, group, backups): (&Node, &Group, &BackupService)) -> Updates {

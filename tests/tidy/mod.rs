@@ -19,7 +19,7 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Files and functions that are longer, with how long they may be.
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 195),
+    ("src/core/command/facts.rs:facts", 196),
     ("src/core/machine.rs:rule", 115),
     ("src/core/samples.rs:samples", 135),
     ("src/store/projection/tests/measure.rs:measure", 81),

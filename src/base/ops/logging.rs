@@ -109,8 +109,11 @@ pub(crate) fn parse_filter(filter: &str) -> Result<EnvFilter, LoggingError> {
     let directives = general.into_iter().chain(filter.split(',').map(str::trim).filter(|one| !one.is_empty()));
     // The Raft engine logs every step and every missed heartbeat; what matters of it is logged by `holdfast::cluster`.
     // The NATS client logs every attempt to connect, and its failures are alarms.
-    let silenced =
-        ["openraft", "async_nats"].into_iter().filter(|name| !filter.contains(name)).map(|name| format!("{name}=off"));
+    // The libraries of calls log what any client sends, including its token.
+    let silenced = ["openraft", "async_nats", "str0m", "is::", "dimpl", "tungstenite"]
+        .into_iter()
+        .filter(|name| !filter.contains(name))
+        .map(|name| format!("{name}=off"));
     let directives: Vec<String> = directives.flat_map(with_current_targets).chain(silenced).collect();
     EnvFilter::try_new(directives.join(",")).map_err(|reason| error(reason.to_string()))
 }
@@ -154,11 +157,11 @@ fn is_module(target: &str) -> bool {
 /// Modules below `holdfast::` that are not in [`TARGETS`].
 const ROOT_MODULES: &str = "cli core limits server version web";
 /// The workspace's crates, without `holdfast_`.
-const CRATES: &str = "admin api archive assistants backup base bench brokers cells cluster compliance core limits media peer replication search services sites store targets transfer";
+const CRATES: &str = "admin api archive assistants backup base bench brokers calls cells cluster compliance core limits media peer replication search services sfu sites store targets transfer";
 /// Libraries that a filter may name.
 const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
     opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \
-    async_nats openraft redis tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
+    async_nats dimpl openraft redis str0m tantivy tokio tokio_rustls tokio_tungstenite tokio_util tower tungstenite ureq ureq_proto";
 
 /// Where the log targets below `holdfast::` are in the workspace. Filters name them without their crate.
 const TARGETS: &[(&str, &str)] = &[

@@ -88,9 +88,8 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::SignInPeriods | K::PasswordHistory(_) | K::SignInFailures(_) | K::SessionActivity(_) | K::LastUse(_) | K::OwnerSignIn(_) => Local(Drill::NotNeeded),
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
-        K::CallSettings => Local(Compares(Function::Calls)), K::LiveCall(..) => Local(Drill::NotNeeded),
-        K::SitePeer(_) => Local(Drill::Links),
-        K::ErasureScan | K::ErasureProgress(_) | K::ErasureTask(..) => Local(Drill::NotNeeded),
+        K::CallSettings => Local(Compares(Function::Calls)), K::SitePeer(_) => Local(Drill::Links),
+        K::ErasureScan | K::ErasureProgress(_) | K::ErasureTask(..) | K::LiveCall(..) => Local(Drill::NotNeeded),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules | K::Approval(_) | K::ExportKey
         | K::HoldSeen(_) | K::HeldMember(..) | K::Preserved(..) | K::PurgeDue(_) | K::Trimmed(_) | K::RetentionState | K::LastRemoval | K::Eviction(_)

@@ -203,7 +203,10 @@ fn follow(ctx: &mut Context<'_>, (channel, seq): (ChannelId, u64)) -> Ruled<()> 
     }
     let Some(message) = ctx.changes.row::<rows::Message>(Key::Message(channel, seq))? else { return Ok(()) };
     let call = OngoingCall::new(&ctx.changes, channel, message.id, LiveCall { seq, ..LiveCall::default() }.into())?;
+    // A message that is restored, or whose data a bot has changed, has not passed `check_start`.
+    let is_started = message.edits == 0 || message.late_ms > 0 || call.site.is_some();
     if !is_live
+        || !is_started
         || message.is_imported()
         || ctx.changes.get(&Key::Channel(channel))?.is_none()
         || call.is_abandoned(&ctx.changes, ctx.now_ms)?
