@@ -9,6 +9,7 @@ pub(crate) mod abuse;
 pub(crate) mod archive;
 pub(crate) mod assistants;
 pub(crate) mod audit;
+pub mod calls;
 pub(crate) mod check;
 pub mod client;
 pub(crate) mod cluster;
@@ -60,9 +61,9 @@ pub use sites::Carrier;
 pub use years::Step;
 
 use crate::limits::{
-    BENCH_BODY_BYTES_MAX, BENCH_COMPANY_PEOPLE_MIN, BENCH_COMPANY_SECONDS, BENCH_COMPARISON_SECONDS,
-    BENCH_GROW_NODES_BEFORE, BENCH_IMPORT_PEOPLE, BENCH_SECONDS, BENCH_YEARS_IDLE_SECONDS, BENCH_YEARS_PEOPLE_MAX,
-    BENCH_YEARS_PEOPLE_MIN,
+    BENCH_BODY_BYTES_MAX, BENCH_CALL_PARTICIPANTS_MAX, BENCH_CALLS_MAX, BENCH_COMPANY_PEOPLE_MIN,
+    BENCH_COMPANY_SECONDS, BENCH_COMPARISON_SECONDS, BENCH_GROW_NODES_BEFORE, BENCH_IMPORT_PEOPLE, BENCH_SECONDS,
+    BENCH_YEARS_IDLE_SECONDS, BENCH_YEARS_PEOPLE_MAX, BENCH_YEARS_PEOPLE_MIN,
 };
 
 /// What is measured.
@@ -106,6 +107,8 @@ pub enum Scenario {
     Transfer,
     /// History expires and is scrubbed while others write.
     Retention,
+    /// Calls: joining, failover, many at once beside Janus, and a slow downlink.
+    Calls,
 }
 
 /// What is done to the active node of a pair.
@@ -152,7 +155,7 @@ pub enum System {
 
 impl Scenario {
     /// All, in the order of the documentation.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::Send,
         Self::Fanout,
         Self::Idle,
@@ -172,6 +175,7 @@ impl Scenario {
         Self::Years,
         Self::Transfer,
         Self::Retention,
+        Self::Calls,
     ];
 
     /// Its name on the command line.
@@ -197,6 +201,7 @@ impl Scenario {
             Self::Years => "years",
             Self::Transfer => "transfer",
             Self::Retention => "retention",
+            Self::Calls => "calls",
         }
     }
 }
@@ -271,6 +276,10 @@ pub struct BenchOptions {
     pub keep: Option<PathBuf>,
     /// The steps to run (`years`); empty: all.
     pub steps: Vec<Step>,
+    /// The parts to run (`calls`); empty: all.
+    pub parts: Vec<calls::Part>,
+    /// Simultaneous calls, each of `clients` participants (`calls`).
+    pub calls: Option<usize>,
     /// The program to start; otherwise this one.
     pub program: Option<PathBuf>,
 }
@@ -306,6 +315,8 @@ impl BenchOptions {
             baseline: None,
             keep: None,
             steps: Vec::new(),
+            parts: Vec::new(),
+            calls: None,
             program: None,
         }
     }
@@ -337,10 +348,11 @@ impl BenchOptions {
             Scenario::Grow,
             Scenario::Transfer,
             Scenario::Retention,
+            Scenario::Calls,
         ];
         if self.rate.is_some() && !paced.contains(&self.scenario) {
             return wrong(
-                "--rate is for the scenarios send, fanout, failover, backup, search, abuse, import, grow, transfer and retention",
+                "--rate is for the scenarios send, fanout, failover, backup, search, abuse, import, grow, transfer, retention and calls",
             );
         }
         if self.channels.is_some_and(|count| count == 0 || self.scenario != Scenario::Abuse) {
@@ -363,6 +375,7 @@ impl BenchOptions {
         self.check_pair()?;
         self.check_import()?;
         self.check_years()?;
+        self.check_calls()?;
         if self.url.is_some() && self.no_tls {
             return wrong("--no-tls is for the server that is started; with --url the URL says it");
         }
@@ -375,7 +388,9 @@ impl BenchOptions {
     fn check_own_server(&self) -> Result<(), BenchError> {
         let why = match self.scenario {
             Scenario::Backup | Scenario::Search => "stops the server, so it only works on one",
-            Scenario::Restart | Scenario::Company | Scenario::Years => "kills the server, so it only works on one",
+            Scenario::Restart | Scenario::Company | Scenario::Years | Scenario::Calls => {
+                "kills the server, so it only works on one"
+            }
             Scenario::Failover => "breaks the nodes of a pair",
             Scenario::Grow => "adds nodes to a cluster",
             Scenario::Transfer | Scenario::Retention => "fills a server with history, so it only works on one",
@@ -429,6 +444,25 @@ impl BenchOptions {
         Ok(())
     }
 
+    fn check_calls(&self) -> Result<(), BenchError> {
+        if self.scenario != Scenario::Calls {
+            let is_unused = self.calls.is_none() && self.parts.is_empty();
+            return if is_unused {
+                Ok(())
+            } else {
+                Err(BenchError::options("--calls and --parts are for the scenario calls"))
+            };
+        }
+        if self.calls.is_some_and(|calls| !(1..=BENCH_CALLS_MAX).contains(&calls))
+            || self.clients > Some(BENCH_CALL_PARTICIPANTS_MAX)
+        {
+            return Err(BenchError::options(format!(
+                "calls takes 1 to {BENCH_CALLS_MAX} --calls of at most {BENCH_CALL_PARTICIPANTS_MAX} --clients"
+            )));
+        }
+        Ok(())
+    }
+
     fn has_step(&self, step: Step) -> bool {
         self.steps.is_empty() || self.steps.contains(&step)
     }
@@ -436,11 +470,11 @@ impl BenchOptions {
     fn check_pair(&self) -> Result<(), BenchError> {
         let wrong = |detail: &str| Err(BenchError::options(detail));
         let failover = self.scenario == Scenario::Failover;
-        let has_rounds =
-            self.is_comparison() || matches!(self.scenario, Scenario::Company | Scenario::Search | Scenario::Years);
+        let has_rounds = self.is_comparison()
+            || matches!(self.scenario, Scenario::Company | Scenario::Search | Scenario::Years | Scenario::Calls);
         if !failover && (self.rounds.is_some() && !has_rounds || self.fault != Fault::Kill) {
             return wrong(
-                "--rounds and --fault are for the scenario failover; --rounds also for company, search, years, peers, sites and assistants, and for send with --cluster or --baseline",
+                "--rounds and --fault are for the scenario failover; --rounds also for company, search, years, peers, sites, assistants and calls, and for send with --cluster or --baseline",
             );
         }
         if self.rounds == Some(0) {
@@ -498,7 +532,7 @@ impl BenchOptions {
     const fn is_comparison(&self) -> bool {
         match self.scenario {
             Scenario::Peers | Scenario::Sites | Scenario::Assistants => true,
-            Scenario::Company | Scenario::Years => false,
+            Scenario::Company | Scenario::Years | Scenario::Calls => false,
             _ => self.cluster.is_some() || self.baseline.is_some(),
         }
     }
@@ -543,7 +577,7 @@ impl BenchOptions {
             "body_bytes": self.body_bytes, "rate": self.rate, "url": self.url, "no_tls": self.no_tls,
             "messages": self.messages, "file_bytes": self.file_bytes, "connections": self.connections, "pair": self.needs_pair(),
             "channels": self.channels, "people": self.people, "rounds": self.rounds, "fault": self.fault.name(), "witness": self.needs_pair() && self.witness,
-            "steps": self.steps, "keep": self.keep.as_ref().map(|path| path.to_string_lossy()),
+            "parts": self.parts, "calls": self.calls, "steps": self.steps, "keep": self.keep.as_ref().map(|path| path.to_string_lossy()),
             "cluster": self.cluster, "systems": self.systems, "carriers": self.carriers, "baseline": self.baseline.as_ref().map(|path| path.to_string_lossy()),
         })
     }
@@ -636,6 +670,8 @@ mod tests {
         assert!(of(Scenario::Company, |options| options.clients = Some(6)).contains("not --clients"));
         assert!(of(Scenario::Company, |options| options.people = Some(99)).contains("at least 100"));
         assert!(of(Scenario::Send, |options| options.steps = vec![Step::Idle]).contains("years"));
+        assert!(of(Scenario::Send, |options| options.calls = Some(2)).contains("scenario calls"));
+        assert!(of(Scenario::Calls, |options| options.calls = Some(0)).contains("--calls"));
         assert!(of(Scenario::Years, |options| options.people = Some(2)).contains("--people"));
         assert!(of(Scenario::Import, |options| options.people = Some(10_001)).contains("at most 10000"));
         for scenario in Scenario::ALL.into_iter().skip_while(|scenario| *scenario != Scenario::Restart) {

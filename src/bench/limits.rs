@@ -307,3 +307,22 @@ pub const BENCH_YEARS_DISK_BYTES: u64 = 1_500;
 pub const BENCH_METER_MS: u64 = 20;
 /// The load, in cores, below which a server has finished its background work.
 pub const BENCH_SETTLED_CORES: f64 = 0.1;
+
+/// Simultaneous calls under load.
+pub const BENCH_CALLS: usize = 20;
+/// The participants of each.
+pub const BENCH_CALL_PARTICIPANTS: usize = 10;
+/// Those who speak: the first of each call.
+pub const BENCH_CALL_SPEAKERS: usize = 2;
+/// The highest limit on calls that the server accepts.
+pub const BENCH_CALLS_MAX: usize = 500;
+/// The same for the participants of one call.
+pub const BENCH_CALL_PARTICIPANTS_MAX: usize = 100;
+/// The rounds of each join and failover.
+pub const BENCH_CALL_ROUNDS: u64 = 5;
+/// The share of the speech that a server must deliver under load, or the run fails.
+pub const BENCH_CALL_DELIVERED_MIN: f64 = 0.99;
+/// Media that has not arrived this long after a measurement counts as lost.
+pub const BENCH_CALL_DRAIN_MS: u64 = 500;
+/// The longest wait for sound or a picture.
+pub const BENCH_CALL_WAIT_SECONDS_MAX: u64 = 60;

@@ -110,6 +110,11 @@ impl Nodes {
         self.endpoint_of(self.current.get())
     }
 
+    /// The URL of that node.
+    pub(crate) fn url(&self) -> String {
+        self.known.borrow()[self.current.get()].url.clone()
+    }
+
     /// How to reach a node. The index must be one that this list gave.
     #[must_use]
     pub(crate) fn endpoint_of(&self, node: NodeIndex) -> Rc<Endpoint> {

@@ -105,6 +105,8 @@ pub struct BenchReport {
     pub transfer: Option<super::transfer::TransferFigures>,
     /// What only `retention` finds.
     pub retention: Option<super::retention::RetentionFigures>,
+    /// What `calls` finds.
+    pub calls: Option<super::calls::figures::CallFigures>,
     /// The sends of `send` with their indexing included.
     pub searchable: Option<AfterBurst>,
     /// What only `import` finds.
@@ -176,6 +178,7 @@ impl BenchReport {
             years: None,
             transfer: None,
             retention: None,
+            calls: None,
             searchable: None,
             import: None,
             screens: None,
@@ -259,6 +262,7 @@ impl BenchReport {
         self.years.iter().try_for_each(|years| write!(f, "{years}"))?;
         self.transfer.iter().try_for_each(|transfer| write!(f, "{transfer}"))?;
         self.retention.iter().try_for_each(|retention| write!(f, "{retention}"))?;
+        self.calls.iter().try_for_each(|calls| write!(f, "{calls}"))?;
         self.peers.iter().try_for_each(|peers| write!(f, "{peers}"))
     }
 

@@ -323,6 +323,18 @@ impl Target {
         Http::connect(&self.nodes.endpoint()).await
     }
 
+    /// Saves settings over their current version.
+    pub(crate) async fn save_settings(
+        &self,
+        method: hyper::Method,
+        path: &str,
+        settings: Value,
+    ) -> Result<(), BenchError> {
+        let (mut http, get) = (self.http().await?, Call::get(path, &self.admin));
+        let version = format!("\"{}\"", http.call(get.clone()).await?["version"]);
+        http.call_bytes(&Call { method, ..get }, &[("if-match", &version)], settings.to_string().into()).await.map(drop)
+    }
+
     /// The server, if the benchmark started one that is no pair.
     pub(crate) fn server(&mut self) -> Option<&mut Server> {
         match &mut self.started {

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use holdfast_bench::calls::Part;
 use holdfast_bench::{BenchOptions, Step};
 
 use super::{CliError, Output};
@@ -50,6 +51,8 @@ pub enum Scenario {
     Transfer,
     /// Expire and scrub a history while others write
     Retention,
+    /// Calls: joining, failover, a slow downlink, and many calls at once beside Janus (Debian package janus)
+    Calls,
 }
 
 /// What is done to the active node.
@@ -114,6 +117,7 @@ Examples:
   holdfast bench backup --messages 10000000 --file-bytes 10000000000
   holdfast bench search --messages 10000000
   holdfast bench years --messages 10000000 --keep ./aged
+  holdfast bench calls --parts load,janus       beside Janus
   holdfast bench abuse --seconds 5
   holdfast bench import --seconds 60
   holdfast bench transfer --messages 1000000
@@ -125,13 +129,13 @@ pub struct BenchArgs {
     /// Seconds to measure, after a warm-up [default: 10; company, and idling in years: 60; peers, sites, assistants, and send with --cluster or --baseline: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: Option<u64>,
-    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100; transfer and retention, 20), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16)
+    /// Clients: senders (send and assistants, default 200; failover, backup, import and grow, 100; transfer and retention, 20), members online (fanout, 1000), readers (history, 16), searchers (search, 20), abusive connections (abuse, 16), participants of each call (calls, 10)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub clients: Option<u32>,
     /// Size of each message body in bytes [default: 200; restart, backup, search and grow: 150]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=65_536))]
     pub body_bytes: Option<u32>,
-    /// Open loop: total sends (send, failover, backup, search, import, grow, transfer, retention), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse, transfer and retention: 200; failover --cluster: 1000]
+    /// Open loop: total sends (send, failover, backup, search, import, grow, transfer, retention, calls), deliveries (fanout) or pages (abuse) per second [default: as fast as responses arrive; backup, search, import and grow: 2000; abuse, transfer, retention and calls: 200; failover --cluster: 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     pub rate: Option<u32>,
     /// A running server to benchmark [default: start one]
@@ -164,7 +168,7 @@ pub struct BenchArgs {
     /// People to import (import, directory), who are online (company; at least 100), or who write the history (years) [default: 10000; company: 1000; years: 50]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=250_000))]
     pub people: Option<u64>,
-    /// Number of times the active node or leader fails (failover), or each case is measured (company, search, peers, sites, assistants, years; send with --cluster or --baseline) [default: 10; years: 20; peers: 5; sites, assistants and send: 3; company and search: 1]
+    /// Number of times the active node or leader fails (failover), or each case is measured (company, search, peers, sites, assistants, years, calls; send with --cluster or --baseline) [default: 10; years: 20; peers and calls: 5; sites, assistants and send: 3; company and search: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub rounds: Option<u64>,
     /// How the active node fails (failover) [default: kill]
@@ -194,6 +198,12 @@ pub struct BenchArgs {
     /// The steps to run, separated by commas (years) [default: all]
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = Step::ALL.map(|(name, _)| name))]
     pub steps: Vec<String>,
+    /// The parts to run, separated by commas (calls) [default: all]
+    #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = Part::ALL.map(|(name, _)| name))]
+    pub parts: Vec<String>,
+    /// Simultaneous calls under load (calls) [default: 20]
+    #[arg(long, value_name = "N")]
+    pub calls: Option<usize>,
     /// Print one JSON object instead of text
     #[arg(long)]
     pub json: bool,
@@ -222,6 +232,7 @@ impl Scenario {
             Self::Years => holdfast_bench::Scenario::Years,
             Self::Transfer => holdfast_bench::Scenario::Transfer,
             Self::Retention => holdfast_bench::Scenario::Retention,
+            Self::Calls => holdfast_bench::Scenario::Calls,
         }
     }
 }
@@ -246,6 +257,11 @@ impl System {
             Self::Jetstream => holdfast_bench::System::JetStream,
         }
     }
+}
+
+/// The values whose names were given.
+fn select<T: Copy>(all: &[(&str, T)], names: &[String]) -> Vec<T> {
+    all.iter().filter(|(name, _)| names.iter().any(|given| given == name)).map(|(_, value)| *value).collect()
 }
 
 /// Runs it. Exit code 1 when an acknowledged message is missing or came twice, or something failed.
@@ -278,10 +294,9 @@ pub fn run(args: &BenchArgs, output: &Output) -> Result<(), CliError> {
         // A bare file name would be looked up in PATH.
         baseline: args.baseline.as_ref().map(std::path::absolute).transpose().map_err(CliError::failed)?,
         keep: args.keep.clone(),
-        steps: Step::ALL
-            .into_iter()
-            .filter_map(|(name, step)| args.steps.iter().any(|chosen| chosen == name).then_some(step))
-            .collect(),
+        steps: select(&Step::ALL, &args.steps),
+        parts: select(&Part::ALL, &args.parts),
+        calls: args.calls,
         ..BenchOptions::new(args.scenario.measured())
     };
     if args.scenario == Scenario::People {
@@ -337,6 +352,8 @@ mod tests {
             baseline: None,
             keep: None,
             steps: Vec::new(),
+            parts: Vec::new(),
+            calls: None,
             json: false,
         };
         assert_eq!(parse("bench send").unwrap(), expected);

@@ -71,6 +71,7 @@ mod threads;
 mod tokens;
 mod user_groups;
 mod visibility;
-pub(crate) mod webhooks;
+pub(crate) mod voice_media;
+mod webhooks;
 mod websocket;
 mod welcome;

@@ -28,6 +28,7 @@ holdfast=$1 seconds=$2
 "$holdfast" bench failover --rounds 20 --fault switchover
 "$holdfast" bench send --cluster 3
 "$holdfast" bench failover --cluster 3 --rounds 100
+"$holdfast" bench calls --seconds "$seconds"
 "$holdfast" bench grow
 "$holdfast" bench sites
 "$holdfast" bench sites --carrier redis,nats

@@ -5,6 +5,7 @@
 
 pub(crate) mod broker;
 mod etcd;
+pub(crate) mod janus;
 pub(crate) mod load;
 mod mqtt;
 mod nats;
@@ -59,7 +60,7 @@ pub(crate) fn search_path() -> Vec<PathBuf> {
 
 /// Looks for the program of a case. The error says how to get it.
 pub(crate) fn find_program(
-    case: Case,
+    case: impl Display,
     (name, package): (&str, &str),
     directories: &[PathBuf],
 ) -> Result<PathBuf, String> {

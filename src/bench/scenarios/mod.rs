@@ -3,6 +3,7 @@
 mod abuse;
 mod assistants;
 mod backup;
+mod calls;
 mod company;
 mod compare_failover;
 mod compare_send;
@@ -65,6 +66,7 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         Scenario::Years => return Box::pin(years::run(options)).await,
         Scenario::Transfer => return Box::pin(transfer::run(options)).await,
         Scenario::Retention => return Box::pin(transfer::retention::run(options)).await,
+        Scenario::Calls => return Ok(Box::pin(calls::run(options)).await),
         _ => {}
     }
     if options.is_comparison() {
@@ -90,7 +92,8 @@ pub(super) async fn run(options: &BenchOptions, end: Option<oneshot::Receiver<()
         | Scenario::Assistants
         | Scenario::Years
         | Scenario::Transfer
-        | Scenario::Retention => {
+        | Scenario::Retention
+        | Scenario::Calls => {
             unreachable!("they start their own servers, above")
         }
     }

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use hyper::Method;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::model::Model;
 use crate::client::{Call, Http, text};
@@ -50,10 +50,10 @@ pub(super) async fn connect<'a>(
     people: &'a [Person],
 ) -> Result<Vec<Conversation<'a>>, BenchError> {
     let allowed = json!({"allowed": [model.address.to_string()]});
-    save(target, Method::PATCH, "/api/v1/settings/addresses", allowed).await?;
+    target.save_settings(Method::PATCH, "/api/v1/settings/addresses", allowed).await?;
     let chat = json!({"url": format!("http://{}/v1", model.address), "model": "scripted", "timeout_seconds": 600});
     let settings = json!({"enabled": true, "chat": chat, "concurrency": BENCH_MODEL_CONCURRENCY});
-    save(target, Method::PUT, "/api/v1/admin/ai", settings).await?;
+    target.save_settings(Method::PUT, "/api/v1/admin/ai", settings).await?;
     let mut http = target.http().await?;
     let assistant = json!({"username": "bench-assistant", "display_name": "Assistant"});
     let assistant = http.call(Call::post("/api/v1/admin/assistants", Some(&target.admin), assistant)).await?;
@@ -63,11 +63,4 @@ pub(super) async fn connect<'a>(
         conversations.push(Conversation { token, channel: channel_id(&http.call(open).await?)? });
     }
     Ok(conversations)
-}
-
-/// Saves settings over their current version.
-async fn save(target: &Target, method: Method, path: &str, settings: Value) -> Result<(), BenchError> {
-    let (mut http, get) = (target.http().await?, Call::get(path, &target.admin));
-    let version = format!("\"{}\"", http.call(get.clone()).await?["version"]);
-    http.call_bytes(&Call { method, ..get }, &[("if-match", &version)], settings.to_string().into()).await.map(drop)
 }
