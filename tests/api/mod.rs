@@ -55,6 +55,7 @@ mod rude;
 mod sending;
 mod sign_in_rules;
 mod upkeep;
+mod voice_calls;
 
 mod scheduled;
 mod search;
@@ -71,6 +72,7 @@ mod threads;
 mod tokens;
 mod user_groups;
 mod visibility;
-pub(crate) mod webhooks;
+pub(crate) mod voice_media;
+mod webhooks;
 mod websocket;
 mod welcome;
