@@ -16,6 +16,8 @@ const PEOPLE = {
 /** So many measurements in a row must agree, so that a gap in a tone does not pass for silence. */
 const STEADY_SAMPLES = 5;
 
+const FLAGS = ["--use-fake-device-for-media-stream", "--auto-select-tab-capture-source-by-title=Slides"];
+
 const browsers = [];
 const errors = [];
 let nextPort = 8443;
@@ -40,7 +42,7 @@ export function newServer(name) {
 
 export async function openOffice() {
   const office = await addOffice();
-  const browser = await launch({ whole: true, wrap: office.wrap, flags: ["--use-fake-device-for-media-stream"] });
+  const browser = await launch({ whole: true, wrap: office.wrap, flags: FLAGS });
   browsers.push(browser);
   return { ...office, browser };
 }
@@ -60,9 +62,9 @@ export class Caller {
     Object.assign(this, person, { t: texts(person.locale, "chat", "calls") });
   }
 
-  async open({ browser }, { url }, channel) {
+  async open({ browser }, { url }, channel, permissions = ["microphone", "camera"]) {
     await this.page?.context().close();
-    const context = await signedIn(browser, this.token, { patienceMs: 60_000, permissions: ["microphone", "camera"], reducedMotion: "reduce" });
+    const context = await signedIn(browser, this.token, { patienceMs: 60_000, permissions, reducedMotion: "reduce" });
     await context.addInitScript(installDevices, { hertz: this.hertz, colour: this.colour });
     await context.addInitScript(installProbes);
     this.page = await context.newPage();

@@ -91,6 +91,8 @@ export function installProbes() {
       const spectra = [...players].filter(({ srcObject, paused, muted }) => srcObject && !paused && !muted).map(spectrumOf);
       return tones.filter((hertz) => spectra.some((level) => level(hertz) > AUDIBLE_DB));
     },
+    /** Changes when the page plays the sound of another link. */
+    streamId: () => [...players].find(({ srcObject }) => srcObject).srcObject.id,
     rings: () => ringtones.some((source) => source.context.state === "running"),
     paths: () => Promise.all(connections.filter(({ connectionState }) => connectionState === "connected").map(pathOf)),
   };

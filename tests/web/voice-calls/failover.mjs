@@ -28,12 +28,14 @@ async function survive(t, name, fault) {
   const opened = await countOpened();
   const { port } = await olivia.path();
   const host = nodes.find((node) => node.port === port);
+  const streams = await Promise.all(everyone.map(({ page }) => page.evaluate(() => probes.streamId())));
   const startedMs = Date.now();
   const applying = fault(host);
-  await Promise.all(everyone.map((one) => until("another host", async () => ((await one.path())?.port ?? port) !== port)));
+  await Promise.all(everyone.map(({ page }, index) => page.waitForFunction((old) => probes.streamId() !== old, streams[index], { polling: 50 })));
   t.diagnostic(`from ${name} to sound for everyone: ${(await allHear(everyone, [olivia, marc])) - startedMs} ms`);
   await Promise.all([applying, marc.sees(olivia), li.sees(olivia)]);
   await allHear(everyone, [olivia, marc]);
+  for (const one of everyone) await until("another host", async () => ((await one.path())?.port ?? port) !== port);
   await li.control("unmute");
   await allHear(everyone);
   await li.control("mute");

@@ -5,6 +5,8 @@ import { audit, fits } from "../audit.mjs";
 import { fill, screen } from "../browser.mjs";
 import { until } from "../machines.mjs";
 import { ask, call } from "../people.mjs";
+import { examples, newTicket, provision, startIntranet } from "../intranet.mjs";
+import { readFrame } from "./devices.mjs";
 
 const server = newServer("server");
 await server.serve();
@@ -13,6 +15,10 @@ const { olivia, marc, li, everyone, channel } = await setUp(server);
 const { channel: direct } = await ask(olivia.token, "POST", "/channels/direct", { user_id: li.user.id });
 const [en, zh] = [olivia.t, li.t];
 const PHONE = { width: 390, height: 844 };
+const appUsers = ["ada", "lei"];
+const intranet = await startIntranet(server.host, server.url, () => newTicket(key, appUsers.shift()));
+const { key } = await ask(olivia.token, "POST", "/apps", { name: "Orders", origins: [intranet.origin] });
+const embeddingUrl = intranet.publish(examples(server.url, await provision(key)).inline);
 
 step("an administrator turns calls on, and open pages offer them without loading their scripts", async () => {
   await li.open(office, server, direct);
@@ -96,6 +102,26 @@ step("a full call refuses, and a late joiner hears everyone and gets the screen 
   await marc.control("stop_sharing");
 });
 
+step("a real capture of a tab that never changes reaches a late joiner", async () => {
+  await marc.control("leave");
+  const slides = await olivia.page.context().newPage();
+  await slides.setContent(`<title>Slides</title><body style="background:${olivia.colour}"><h1>季度计划</h1>`);
+  await olivia.page.bringToFront();
+  await olivia.page.evaluate(() => delete navigator.mediaDevices.getDisplayMedia);
+  await olivia.control("share");
+  const shown = ({ page }) =>
+    until("the slides", async () => {
+      const frame = await page.locator(".vc-screen video").evaluateAll(readFrame);
+      return frame?.colour === olivia.colour && frame;
+    });
+  await shown(li);
+  await marc.join();
+  assert.deepEqual(await shown(marc), await shown(li));
+  await screen(marc.page, "calls-slides");
+  await slides.close();
+  await olivia.button(en.calls.share).waitFor();
+});
+
 step("each tile shows its own person's camera", async () => {
   for (const one of everyone) await one.control("camera_on");
   for (const one of everyone) await Promise.all(everyone.map((other) => one.sees(other)));
@@ -117,12 +143,52 @@ step("the call goes on in another conversation, and muted people are not heard",
   await allHear(everyone);
 });
 
-step("without permission for the microphone one can listen", async () => {
+step("a second call notifies a hidden page, and answering it leaves the first", async () => {
+  await olivia.page.evaluate(() => {
+    globalThis.Notification = class {
+      static permission = "granted";
+      constructor(title) {
+        probes.notification = title;
+      }
+      close() {
+        probes.notification = null;
+      }
+    };
+    localStorage.setItem("holdfast.notices", '{"popups":true}');
+    dispatchEvent(new StorageEvent("storage", { key: "holdfast.notices" }));
+    Object.defineProperty(document, "visibilityState", { value: "hidden", configurable: true });
+  });
+  const notifies = (title) => until(`the notification ${title}`, async () => (await olivia.page.evaluate(() => probes.notification)) === title);
+  const switchTo = async (conversation) => {
+    await li.page.locator(".ch-header button").first().click();
+    await li.goTo(conversation);
+  };
+  await switchTo(direct);
+  await li.start();
+  await notifies(fill(en.calls.ring.direct, li));
+  await olivia.page.evaluate(() => delete document.visibilityState);
+  await olivia.reads(en.calls.ring.leaves_current);
+  await screen(olivia.page, "calls-second");
+  await olivia.press(en.calls.ring.answer);
+  await Promise.all([notifies(null), allHear([olivia, li]), marc.hears()]);
+  await Promise.all([olivia.goTo(channel), switchTo(channel)]);
+  for (const one of [olivia, li]) await one.join();
+  await allHear(everyone);
+  await olivia.press(fill(en.calls.stage, { number: 3 }));
+});
+
+step("without permission for the microphone or for autoplay one can still listen", async () => {
   await marc.control("leave");
-  await marc.page.context().clearPermissions();
-  await marc.page.context().grantPermissions([]);
+  await marc.open(office, server, channel, []);
+  await marc.page.evaluate(() => {
+    probes.play = Audio.prototype.play;
+    Audio.prototype.play = () => Promise.reject(new DOMException("", "NotAllowedError"));
+  });
   await marc.join();
   await marc.reads(en.calls.errors.microphone_denied);
+  await marc.reads(en.calls.sound_blocked);
+  await marc.page.evaluate(() => void Object.assign(Audio.prototype, { play: probes.play }));
+  await marc.control("play_sound");
   await allHear(everyone, [olivia, li]);
   await marc.page.context().grantPermissions(["microphone"]);
   await marc.control("unmute");
@@ -151,4 +217,24 @@ step("a removed participant cannot return, and signing out releases the devices"
   await olivia.page.locator(".ch-me").click();
   await olivia.page.getByRole("menuitem", { name: en.common.logout }).click();
   await olivia.hasReleasedDevices();
+});
+
+step("a browser without WebRTC says so", async () => {
+  await marc.page.evaluate(() => delete globalThis.RTCPeerConnection);
+  await marc.press(en.call.start);
+  await marc.reads(en.calls.errors.no_webrtc);
+});
+
+step("the users of an app call each other in embedded pages", async () => {
+  server.command("calls", "enable", "--allow-apps", "true");
+  const embed = async ({ page, name, hertz }) => {
+    await page.goto(embeddingUrl);
+    await page.frameLocator("iframe").locator(".ch-composer textarea").waitFor();
+    return new Caller({ name, hertz, locale: "en", page: page.frames()[1] });
+  };
+  const [ada, lei] = [await embed(marc), await embed(li)];
+  await ada.start();
+  await lei.join();
+  await allHear([ada, lei]);
+  await screen(li.page, "calls-embedded");
 });

@@ -5,12 +5,11 @@ import type { ChannelEntry, Message } from "../api/types";
 import { useEntry } from "../chat/names";
 import { useLive } from "../store/live";
 import { isAmongPeople } from "../store/state";
-import { enterCall } from "./current";
+import { enterCall, joinedCallId } from "./current";
 import { useMayStartCall } from "./entries";
 import { formatDuration } from "./format";
 import { Icon } from "./icons";
 import { callList, useCallIn } from "./list";
-import { joinedChannel } from "./load";
 import type { CallRecord } from "./message";
 import { outcomeOf } from "./outcome";
 
@@ -19,7 +18,7 @@ export function CallCard({ message, record }: { message: Message; record: CallRe
   const entry = useEntry(message.channel_id);
   const meId = useLive((state) => state.me.id);
   const list = callList.use();
-  const isJoined = joinedChannel.use() === message.channel_id;
+  const isJoined = joinedCallId.use() === message.id;
   if (!entry) return null;
   const call = list?.items.find(({ id }) => id === message.id);
   const isChannel = !isAmongPeople(entry);
@@ -40,13 +39,11 @@ export function CallCard({ message, record }: { message: Message; record: CallRe
         </small>
       </div>
       {call && !isJoined ? (
-        <Button size="compact-md" onClick={() => enterCall(entry, { call })}>
+        <Button size="compact-sm" onClick={() => enterCall(entry, { call })}>
           {t("call.join_short")}
         </Button>
       ) : null}
-      {isChannel || isJoined || outcome === "ended" ? null : (
-        <CallBack entry={entry} isOwn={message.sender_id === meId} />
-      )}
+      {isChannel || outcome === "ended" ? null : <CallBack entry={entry} isOwn={message.sender_id === meId} />}
     </div>
   );
 }

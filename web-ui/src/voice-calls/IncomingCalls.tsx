@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useParams } from "@tanstack/react-router";
 import { useEffect, useReducer } from "react";
 import { useTranslation } from "react-i18next";
+import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { Avatar } from "../chat/Avatar";
 import { useEntry, useNames, useTitles } from "../chat/names";
@@ -71,7 +72,7 @@ function IncomingCall({ call }: { call: Call }) {
     enabled: rings,
     retry: 1,
   });
-  if (!entry || !rings || site.isPending) return null;
+  if (!entry || !rings || site.isPending || toApiError(site.error).code === "call_ended") return null;
   const text =
     entry.channel.kind === "direct"
       ? t("calls.ring.direct", { name })

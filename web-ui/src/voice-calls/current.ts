@@ -16,6 +16,7 @@ export interface Ending {
 }
 
 export const currentSession = shared<CallSession | null>(null);
+export const joinedCallId = shared<string | undefined>(undefined);
 export const lastEnding = shared<Ending | null>(null);
 /** The calls that no longer ring in this tab, whatever the server says. */
 export const silenced = shared<readonly string[]>([]);
@@ -31,6 +32,8 @@ const confirmUnload = (event: BeforeUnloadEvent) => {
 function setSession(session: CallSession | null): void {
   currentSession.put(session);
   joinedChannel.put(session?.channelId ?? null);
+  joinedCallId.put(undefined);
+  session?.state.listen(() => joinedCallId.put(currentSession.get()?.state.get().call?.id));
   if (session) window.addEventListener("beforeunload", confirmUnload);
   else window.removeEventListener("beforeunload", confirmUnload);
 }

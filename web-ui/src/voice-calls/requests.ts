@@ -25,7 +25,7 @@ export const pageSite = (): CallSite => ({
   nodes: callList.get()?.nodes ?? [],
 });
 
-/** Throws ApiError if the call's site does not answer this browser, or does not accept its session. */
+/** Throws ApiError if the call's site does not answer this browser, refuses its session, or no longer has the call. */
 export async function locateCall(call: Call): Promise<CallSite> {
   const { site } = call;
   if (site == null) return pageSite();
@@ -33,9 +33,13 @@ export async function locateCall(call: Call): Promise<CallSite> {
   if (!detailed?.site_addresses) throw new ApiError({ code: "call_ended" });
   const probes = detailed.site_addresses.map(async (address, _, all) => {
     const list = await askSite<CallList>({ address, site }, "/calls");
-    return list ? { number: site, addresses: [...new Set([address, ...all])], nodes: list.nodes } : Promise.reject();
+    return list ? { ...list, addresses: [...new Set([address, ...all])] } : Promise.reject();
   });
-  return Promise.any(probes).catch(() => Promise.reject(new ApiError({ code: SITE_UNREACHABLE })));
+  const { items, addresses, nodes } = await Promise.any(probes).catch(() =>
+    Promise.reject(new ApiError({ code: SITE_UNREACHABLE })),
+  );
+  if (!items.some(({ id }) => id === call.id)) throw new ApiError({ code: "call_ended" });
+  return { number: site, addresses, nodes };
 }
 
 async function requestAt({ number, addresses }: CallSite, method: string, path: string): Promise<void> {

@@ -15,8 +15,12 @@ import { declineCall, locateCall, pageSite, removeParticipant, startCall } from 
 /** A call whose site has been unreachable for so long starts again at the page's site. */
 const SITE_LOST_MS = 10_000;
 const SITE_CHECK_MS = 1_000;
+/** A user who stays alone beside a newer call for so many checks moves there: its starter cannot come here. */
+const ALONE_CHECKS_MAX = 5;
 /** How long the server lets a new call ring. */
 const RING_MS = 45_000;
+/** Participants arrive at a new host one by one, and their video is not new. */
+const REJOIN_MS = 5_000;
 const NO_SLOTS: Slots = { screen: null, cameras: [], limited: false };
 
 export interface SessionState extends SendState {
@@ -73,6 +77,8 @@ export class CallSession {
   private statusSinceMs = 0;
   /** The request that started the call, until the server has accepted a join. */
   private unjoinedStart: Promise<Call> | null = null;
+  private rejoinsUntilMs = 0;
+  private aloneChecks = 0;
   private hasJoined = false;
   private isChangingSite = false;
   private isOver = false;
@@ -156,6 +162,7 @@ export class CallSession {
 
   private join(link: Link): void {
     link.send({ type: "join", device: this.device, rejoin: this.hasJoined, ...this.capture.state });
+    if (this.hasJoined) this.rejoinsUntilMs = performance.now() + REJOIN_MS;
     this.hasJoined = true;
     if (!link.peer) return;
     link.send({ type: "view", ...this.view });
@@ -192,7 +199,9 @@ export class CallSession {
     this.unjoinedStart = null;
     const before = this.state.get();
     const begins = (video: "camera" | "screen") =>
-      participants.some((one) => one[video]) && !before.participants.some((one) => one[video]);
+      performance.now() > this.rejoinsUntilMs &&
+      participants.some((one) => one[video]) &&
+      !before.participants.some((one) => one[video]);
     this.update({
       participants,
       answeredMs: before.answeredMs ?? (participants.length > 1 ? Date.now() : null),
@@ -205,19 +214,21 @@ export class CallSession {
     this.update({ status });
   }
 
-  /** Restarts a call whose site is lost, and merges calls that were started at two sites into the older one. */
+  /** Restarts a call whose site is lost, and merges calls that were started at two sites. */
   private async checkSite(): Promise<void> {
-    const { call, status } = this.state.get();
+    const { call, status, participants } = this.state.get();
     const list = callList.get();
     if (!call || !list || status === "connecting" || this.isChangingSite) return;
     const isLost = status === "reconnecting" && performance.now() - this.statusSinceMs > SITE_LOST_MS;
     const other = list.items.find(({ channel_id, id }) => channel_id === this.channelId && id !== call.id);
+    this.aloneChecks = other && participants.length === 1 ? this.aloneChecks + 1 : 0;
     this.isChangingSite = true;
     try {
       if (isLost && this.site.number !== currentSite()) {
         // A listener cannot start a call, but follows those who can.
         await this.moveTo(other && other.site == null ? other : await startCall(this.channelId, call.id));
-      } else if (other && BigInt(other.id) < BigInt(call.id)) await this.moveTo(other);
+      } else if (other && (BigInt(other.id) < BigInt(call.id) || this.aloneChecks > ALONE_CHECKS_MAX))
+        await this.moveTo(other);
     } catch {
       // The next check tries again, until the links give up.
     }
@@ -230,6 +241,7 @@ export class CallSession {
     this.send({ type: "leave" });
     this.failover?.stop();
     this.site = site;
+    this.aloneChecks = 0;
     this.update({ call });
     if (this.hasJoined) this.setStatus("reconnecting");
     this.connect(Promise.resolve(call));

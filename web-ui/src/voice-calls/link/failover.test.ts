@@ -1,5 +1,14 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { DEAD_MS, Failover, RECONNECT_MS_MAX, type RoutedLink, SEARCH_PAUSE_MS, SILENT_MS } from "./failover";
+import {
+  DEAD_MS,
+  Failover,
+  GUIDED_MS,
+  RECONNECT_MS_MAX,
+  type RoutedLink,
+  SEARCH_PAUSE_MS,
+  SILENT_MS,
+  SPARE_DELAY_MS,
+} from "./failover";
 import type { Route } from "./frames";
 import type { LinkEvents } from "./link";
 import type { Target } from "./socket";
@@ -32,6 +41,13 @@ class FakeLink implements RoutedLink {
   }
 }
 
+/** Lets time pass while a link gets its heartbeats. */
+function beat(link: FakeLink, ms: number) {
+  const timer = setInterval(() => Object.assign(link, { heardMs: performance.now() }), 500);
+  vi.advanceTimersByTime(ms);
+  clearInterval(timer);
+}
+
 function start() {
   const links: FakeLink[] = [];
   const log: string[] = [];
@@ -55,6 +71,7 @@ function start() {
 function connected() {
   const call = start();
   const host = call.newest().says(1);
+  beat(host, SPARE_DELAY_MS);
   const spare = call.newest(2).says(2);
   expect(call.log.splice(0)).toEqual(["join 1", "connected"]);
   return { ...call, host, spare };
@@ -84,6 +101,8 @@ test("after a crash it joins at the spare, but only once that hosts", () => {
   expect(log).toEqual(["reconnecting"]);
   spare.says(2, { host: 2, spare: 3, generation: 2 });
   expect(log).toEqual(["reconnecting", "join 2", "connected"]);
+  expect(open()).toEqual([spare]);
+  beat(spare, SPARE_DELAY_MS);
   expect(open().map(({ node }) => node)).toEqual([2, 3]);
 });
 
@@ -98,7 +117,9 @@ test("a planned move shows no interruption, and the old link is no longer heard"
 
 test("a silent host is kept during the search, which ends when it is heard again", () => {
   const { host, spare, log, open, newest } = connected();
-  vi.advanceTimersByTime(SILENT_MS);
+  beat(spare, SILENT_MS);
+  expect(newest(3)).toBeUndefined();
+  beat(spare, GUIDED_MS);
   expect(newest(3).isOpen).toBe(true);
   host.says(1);
   expect(log).toEqual(["reconnecting", "connected"]);
@@ -144,6 +165,14 @@ test("blocked media ends a new call at once, and a running one only after trying
   expect(log).toEqual(["reconnecting"]);
   vi.advanceTimersByTime(RECONNECT_MS_MAX + SILENT_MS);
   expect(log).toEqual(["reconnecting", "end media_blocked"]);
+});
+
+test("a page that was busy does not take its host for silent", () => {
+  const { spare, log } = connected();
+  vi.spyOn(performance, "now").mockReturnValue(performance.now() + 2 * DEAD_MS);
+  spare.says(2);
+  vi.restoreAllMocks();
+  expect(log).toEqual([]);
 });
 
 test("stopping leaves no link or timer", () => {

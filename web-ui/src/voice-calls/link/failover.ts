@@ -12,6 +12,10 @@ export const SILENT_MS = 1_500;
 export const DEAD_MS = 15_000;
 /** Between two attempts at one node while the host is being looked for. */
 export const SEARCH_PAUSE_MS = 500;
+/** Opening a link takes CPU time, so the spare waits until the sound has started. */
+export const SPARE_DELAY_MS = 2_000;
+/** For so long a node that answers is trusted to name the host. After that all nodes are asked. */
+export const GUIDED_MS = 5_000;
 /** How long the page tries to connect, and to reconnect. */
 export const CONNECT_MS_MAX = 20_000;
 export const RECONNECT_MS_MAX = 60_000;
@@ -48,6 +52,8 @@ export class Failover<L extends RoutedLink> {
   private readonly attempts = new Map<number | undefined, { count: number; lastMs: number; pauseMs: number }>();
   private status: Status = "connecting";
   private statusSinceMs = performance.now();
+  private movedMs = 0;
+  private steppedMs = performance.now();
   private lastProblem: Problem | null = null;
   private isStopped = false;
   private readonly ticker = setInterval(() => this.step(), TICK_MS);
@@ -66,14 +72,24 @@ export class Failover<L extends RoutedLink> {
 
   private step(): void {
     if (this.isStopped) return;
+    this.discountStall();
     for (const link of this.links) {
       if (silenceMs(link) > DEAD_MS) this.drop(link);
       else if (this.isBetter(link)) this.moveTo(link);
     }
     const host = this.host();
+    this.report(host?.media === "connected");
+    if (this.isStopped) return;
     if (host) this.keepSpare(host);
     else this.search();
-    this.report(host?.media === "connected");
+  }
+
+  /** While the page itself was busy or asleep, it could not hear anything. */
+  private discountStall(): void {
+    const nowMs = performance.now();
+    const stallMs = Math.max(0, nowMs - this.steppedMs - 2 * TICK_MS);
+    this.steppedMs = nowMs;
+    for (const link of this.links) link.heardMs = Math.min(nowMs, link.heardMs + stallMs);
   }
 
   private host(): L | null {
@@ -91,6 +107,7 @@ export class Failover<L extends RoutedLink> {
   private moveTo(link: L): void {
     const previous = this.joined;
     this.joined = link;
+    this.movedMs = performance.now();
     this.options.join(link);
     if (previous) this.drop(previous);
   }
@@ -101,15 +118,14 @@ export class Failover<L extends RoutedLink> {
     // A host that is losing its peers names no spare, just when the page is about to need it.
     const kept = idle.find((link) => (spare ? link.node === spare.node : link.route));
     for (const link of this.links) if (link !== host && link !== kept) this.drop(link);
-    if (spare && !kept && host.media === "connected") this.dialNode(spare);
+    if (spare && !kept && performance.now() - this.movedMs >= SPARE_DELAY_MS) this.dialNode(spare);
   }
 
   private search(): void {
     const answering = [...this.links].filter((link) => link.route && isAlive(link));
     for (const { route } of answering) if (route?.host) this.dialNode(route.host);
-    // The first link usually leads to the host.
-    const isStarting = this.status === "connecting" && performance.now() - this.statusSinceMs < SILENT_MS;
-    if (isStarting && this.links.size > 0) return;
+    const isGuided = answering.length > 0 || (this.status === "connecting" && this.links.size > 0);
+    if (isGuided && performance.now() - this.statusSinceMs < GUIDED_MS) return;
     if (answering.length === 0) this.dial(undefined);
     for (const node of this.urls.keys()) this.dial(node);
   }

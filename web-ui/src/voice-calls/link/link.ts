@@ -52,7 +52,7 @@ export class Link {
     this.closed.abort();
     clearTimeout(this.deadline);
     this.socket?.close();
-    if (this.addresses) this.peer?.connection.close();
+    if (this.addresses) this.peer?.retire();
     else if (this.peer) this.options.peers.giveBack(this.peer);
   }
 

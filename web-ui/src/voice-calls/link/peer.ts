@@ -8,6 +8,8 @@ const CAMERA_LAYERS = [
   { rid: "h", scaleResolutionDownBy: 1, maxBitrate: 700_000 },
 ];
 const SCREEN_LAYERS = [{ maxBitrate: 1_500_000 }];
+/** Closing a connection blocks the page for a moment, which must not delay the sound of the next one. */
+const CLOSE_DELAY_MS = 1_500;
 const CODECS = /\/(opus|vp8|rtx)$/i;
 
 export const SOURCES = ["microphone", "camera", "screen"] as const;
@@ -39,6 +41,7 @@ export class Peer {
     cameras: Array.from({ length: CAMERA_SLOTS }, () => this.addReceiver("video")),
   };
   readonly offer = this.connection.createOffer();
+  private sent: LocalTracks = {};
 
   /** The offer is applied only now, so that candidates are gathered on the network of this moment. */
   async accept(sdp: string): Promise<void> {
@@ -52,8 +55,16 @@ export class Peer {
   }
 
   sendTracks(tracks: LocalTracks): void {
+    const changed = SOURCES.filter((source) => tracks[source] !== this.sent[source]);
+    this.sent = tracks;
     // It fails only on a closed connection.
-    for (const source of SOURCES) this.senders[source].replaceTrack(tracks[source] ?? null).catch(() => undefined);
+    for (const source of changed) this.senders[source].replaceTrack(tracks[source] ?? null).catch(() => undefined);
+  }
+
+  retire(): void {
+    this.connection.oniceconnectionstatechange = null;
+    this.sendTracks({});
+    setTimeout(() => this.connection.close(), CLOSE_DELAY_MS);
   }
 
   private addReceiver(kind: "audio" | "video"): MediaStreamTrack {
