@@ -68,7 +68,7 @@ export class Caller {
     await context.addInitScript(installDevices, { hertz: this.hertz, colour: this.colour });
     await context.addInitScript(installProbes);
     this.page = await context.newPage();
-    this.page.on("pageerror", ({ stack }) => this.page.url() === "about:blank" || errors.push(stack));
+    this.page.on("pageerror", (error) => this.page.url() === "about:blank" || errors.push(error.stack || error.message));
     await this.page.goto(`${url}/c/${channel.id}`);
     await this.page.locator(".ch-composer textarea").waitFor();
   }

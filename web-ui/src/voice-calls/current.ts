@@ -38,10 +38,12 @@ function setSession(session: CallSession | null): void {
   else window.removeEventListener("beforeunload", confirmUnload);
 }
 
+export const leaveCall = (): void => currentSession.get()?.hangUp();
+
 /** Starts or joins a conversation's call, and leaves any other. */
 export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void {
   const channelId = entry.channel.id;
-  currentSession.get()?.hangUp();
+  leaveCall();
   if (options.call) silence(options.call.id);
   lastEnding.put(hasWebRtc() ? null : { problem: { code: "no_webrtc" }, channelId });
   if (!hasWebRtc()) return;
@@ -54,7 +56,7 @@ export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void
 }
 
 subscribeToken(() => {
-  currentSession.get()?.hangUp();
+  leaveCall();
   lastEnding.put(null);
 });
 

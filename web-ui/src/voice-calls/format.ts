@@ -14,6 +14,7 @@ export function useProblemText(): (problem: Problem) => string {
   const { t } = useTranslation();
   const errorText = useErrorText();
   return ({ code, limit, addresses = [] }) => {
+    if (code === "channel_not_found") return t("calls.no_access");
     if (code !== "media_blocked") return errorText({ code, limit });
     const ports = new Set(addresses.map((address) => address.split(":").pop()));
     return t("calls.blocked", { addresses: addresses.join(", "), port: [...ports].join(", ") });

@@ -5,7 +5,7 @@ import { later } from "../ui/later";
 import { shared } from "../ui/shared";
 import { callList, findCall, refreshCalls, updateCall } from "./list";
 
-export const [loadVoiceCalls, useVoiceCalls] = later(() => import("./index"));
+export const [loadVoiceCalls, useVoiceCalls, heldVoiceCalls] = later(() => import("./index"));
 
 /** The conversation whose call this tab is in. */
 export const joinedChannel = shared<string | null>(null);

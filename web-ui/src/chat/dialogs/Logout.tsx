@@ -5,9 +5,11 @@ import * as calls from "../../api/calls";
 import { setToken } from "../../api/session";
 import { useLive } from "../../store/live";
 import { Icon } from "../../ui/icons";
+import { heldVoiceCalls } from "../../voice-calls/load";
 
 /** Ends the session here even when the server cannot be told: it would end by its own time. */
 export async function logOut(): Promise<void> {
+  heldVoiceCalls()?.leaveCall();
   try {
     await calls.logout();
   } catch {
