@@ -59,8 +59,14 @@ pub(super) fn pair_options(
 
 /// A server that is told to stop hands over first when somebody is ready to take over: nobody notices then.
 pub(super) async fn hand_over(app: &holdfast_admin::AdminState) {
-    hand_over_log(app).await;
-    app.calls.hand_over().await;
+    // In a pair the calls follow the log. In a cluster their move is logged, and would wait for the change of leader.
+    if app.node.is_clustered() {
+        app.calls.hand_over().await;
+        hand_over_log(app).await;
+    } else {
+        hand_over_log(app).await;
+        app.calls.hand_over().await;
+    }
 }
 
 async fn hand_over_log(app: &App) {

@@ -146,11 +146,9 @@ impl Engine {
         }
         let peer = self.paths.get(&path).and_then(|id| self.peers.get_mut(id));
         let Some(peer) = peer.filter(|_| packet.len() <= PACKET_BYTES_MAX) else { return self.transport.close(path) };
-        peer.webrtc.receive(path, packet);
+        peer.receive(path, packet, self.now);
         peer.drive(&self.transport, &mut self.received, self.now);
-        if peer.webrtc.is_connected() {
-            peer.heard = self.now;
-        }
+
         self.distribute();
     }
 

@@ -47,8 +47,10 @@ pub(crate) const HEADER_BYTES: usize = 64;
 
 /// The assumed bandwidth of a receiver until it is measured.
 pub(crate) const INITIAL_BPS: u64 = 1_000_000;
-/// The part of an estimate that video leaves unused, for voices that begin.
-pub(crate) const VOICE_RESERVE_BPS: u64 = 50_000;
+/// How often the estimate starts again while a receiver gets less video than it wants.
+pub(crate) const RESTART_INTERVAL: Duration = Duration::from_secs(8);
+/// The least rate that it starts from. The first probes have three and six times that.
+pub(crate) const RESTART_BPS_MIN: u64 = 150_000;
 /// The bandwidth to probe for while a screen is shared. A still screen sends little until it scrolls.
 pub(crate) const SCREEN_PROBE_BPS: u64 = 4_000_000;
 /// The bandwidth to probe for at most.

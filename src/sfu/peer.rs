@@ -10,7 +10,7 @@ use str0m::media::MediaData;
 use tokio::sync::watch;
 
 use crate::allocation::Meter;
-use crate::transport::Transport;
+use crate::transport::{Path, Transport};
 use crate::video::{Kind, Layer, Source, Track, VideoSlots};
 use crate::voice::{Loudness, VoiceSlots};
 use crate::webrtc::{Slot, WebRtc};
@@ -104,6 +104,16 @@ impl Peer {
         Some(Source { sender: self.webrtc.id, user: self.seat.as_ref()?.user.clone(), layers, keyframe_bytes })
     }
 
+    /// Handles a packet. Without video, congestion feedback (RTCP type 205, format 15) is dropped: it costs as much as a voice.
+    pub(crate) fn receive(&mut self, path: Path, packet: &[u8], now: Instant) {
+        if self.webrtc.is_connected() {
+            self.heard = now;
+        }
+        if self.probed_bps > 0 || !matches!(packet, [0x8f | 0xaf, 205, ..]) {
+            self.webrtc.receive(path, packet);
+        }
+    }
+
     /// Measures a frame that it has sent. `None`: the frame is not forwarded.
     pub(crate) fn classify(&mut self, frame: &MediaData, now: Instant) -> Option<Media> {
         let (sending, codec) = (self.sending(), frame.params.spec().codec);
@@ -140,7 +150,12 @@ impl Peer {
                 routed => routed.map(|(index, is_new)| (Slot::Video(index), is_new)),
             },
         };
-        slot.inspect(|(slot, is_new)| self.webrtc.write(*slot, frame, *is_new)).is_some()
+        let Some((slot, is_new)) = slot else { return false };
+        if matches!(slot, Slot::Voice(_)) {
+            self.videos.voices.add(frame.data.len(), now);
+        }
+        self.webrtc.write(slot, frame, is_new);
+        true
     }
 
     /// Chooses its video from the room's sources.
@@ -152,11 +167,17 @@ impl Peer {
             .plan(self.webrtc.id, screen, cameras, now)
             .next_multiple_of(limits::INITIAL_BPS)
             .min(limits::PROBE_BPS_MAX);
+        if wanted > 0 && self.probed_bps == 0 {
+            self.webrtc.restart_estimate(limits::INITIAL_BPS);
+        } else if self.videos.take_restart(now) {
+            self.webrtc.restart_estimate(self.videos.estimate_bps.max(limits::RESTART_BPS_MIN));
+        }
         if wanted > self.probed_bps || wanted < self.probed_bps / 2 {
             (self.probed_bps, self.due) = (wanted, now);
             self.webrtc.probe_for(wanted);
         }
         let slots = self.videos.describe();
+        tracing::trace!(id = self.webrtc.id, estimate = self.videos.estimate_bps, wanted, ?slots, "video is allocated");
         self.status.send_if_modified(|status| std::mem::replace(&mut status.slots, slots) != status.slots);
     }
 

@@ -20,7 +20,7 @@ pub(crate) struct Offer {
 
 /// Checks the size of an offer, and removes what the server does not use:
 /// - candidates, because it sends only to addresses that a valid check came from;
-/// - congestion feedback for audio, which would add 20 packets a second each way to every voice call.
+/// - congestion feedback for the microphone, which would add 20 packets a second for every participant.
 pub(crate) fn prepare_offer(sdp: &str) -> Result<Offer, &'static str> {
     let (mut offer, mut sections, mut stream_lines, mut is_audio) = (Offer::default(), 0, 0, false);
     for line in sdp.split(['\r', '\n']).filter(|line| !line.is_empty()) {
@@ -41,7 +41,7 @@ pub(crate) fn prepare_offer(sdp: &str) -> Result<Offer, &'static str> {
             return Err("too many media sections or streams");
         }
         let is_feedback = line.starts_with("a=extmap:") && line.contains("transport-wide-cc");
-        if !(line.starts_with("a=candidate:") || is_audio && is_feedback) {
+        if !(line.starts_with("a=candidate:") || is_audio && sections == 1 && is_feedback) {
             offer.text.extend([line, "\r\n"]);
         }
     }
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_offer_loses_its_candidates_and_audio_feedback() {
+    fn an_offer_loses_its_candidates_and_the_feedback_for_its_microphone() {
         let feedback = "a=extmap:3 transport-wide-cc";
         let sdp = format!("v=0\nm=audio 9\na=mid:a\na=candidate:1\n{feedback}\nm=video 9\r\na=mid:v\r\n{feedback}");
         let offer = prepare_offer(&sdp).unwrap();

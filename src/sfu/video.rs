@@ -73,6 +73,8 @@ struct Assignment {
     target: Track,
     /// The layer of the same sender that is forwarded until the target has a keyframe.
     current: Option<Kind>,
+    /// The receiver has had a frame of this sender.
+    is_shown: bool,
 }
 
 /// A receiver's video slots. The first is the screen's.
@@ -80,15 +82,27 @@ pub(crate) struct VideoSlots {
     slots: Vec<Option<Assignment>>,
     pub(crate) view: View,
     pub(crate) estimate_bps: u64,
+    /// The voices that share the estimate.
+    pub(crate) voices: Meter,
     reduced: Option<Instant>,
     is_limited: bool,
+    /// Since when it has had less than it wants, without a restart of the estimate.
+    short: Option<Instant>,
 }
 
 impl VideoSlots {
     pub(crate) fn new(count: usize) -> Self {
         let (slots, view) =
             (std::iter::repeat_with(|| None).take(count).collect(), View { cameras: count, screen: true });
-        Self { slots, view, estimate_bps: limits::INITIAL_BPS, reduced: None, is_limited: false }
+        Self {
+            slots,
+            view,
+            estimate_bps: limits::INITIAL_BPS,
+            voices: Meter::default(),
+            short: None,
+            reduced: None,
+            is_limited: false,
+        }
     }
 
     /// Whether so many bytes can be sent in time.
@@ -118,17 +132,29 @@ impl VideoSlots {
         let demands: Vec<_> =
             cameras.iter().enumerate().map(|(rank, source)| self.demand(source, rank < large)).collect();
         let budget =
-            self.estimate_bps.saturating_sub(limits::VOICE_RESERVE_BPS + shown.map_or(0, |source| source.layers[0].1));
+            self.estimate_bps.saturating_sub(self.voices.bps(now) + shown.map_or(0, |source| source.layers[0].1));
         let layers = allocate(budget, &demands, may_raise);
-        if layers.iter().zip(&demands).any(|(layer, demand)| *layer < demand.current) {
-            self.reduced = Some(now);
-        }
+        let is_reduced = layers.iter().zip(&demands).any(|(layer, demand)| *layer < demand.current);
+        let is_complete = layers.iter().zip(&demands).all(|(layer, demand)| *layer == demand.bps.len().checked_sub(1));
         let chosen: Vec<_> =
             cameras.iter().zip(layers).filter_map(|(source, layer)| Some((*source, source.layers[layer?].0))).collect();
         assign(&mut self.slots[1..], &chosen);
         self.is_limited = chosen.len() < cameras.len() || screen.is_some() && shown.is_none();
+        self.short = self.short.filter(|_| !is_reduced).or(Some(now)).filter(|_| self.is_limited || !is_complete);
+        if is_reduced {
+            self.reduced = Some(now);
+            // The line is congested, so a high layer does not go on until the low one has a keyframe.
+            for slot in self.slots.iter_mut().flatten().filter(|slot| slot.target.kind == Kind::Low) {
+                slot.current.take_if(|kind| *kind == Kind::High);
+            }
+        }
         let for_cameras: u64 = demands.iter().filter_map(|demand| demand.bps.last()).sum();
         for_cameras * 2 + screen.map_or(0, |source| limits::SCREEN_PROBE_BPS.max(source.keyframe_bytes as u64 * 8))
+    }
+
+    /// Whether to restart the estimate now. After losses, str0m's estimator does not probe until it has seen more traffic.
+    pub(crate) fn take_restart(&mut self, now: Instant) -> bool {
+        self.short.take_if(|since| now >= *since + limits::RESTART_INTERVAL).is_some()
     }
 
     fn demand(&self, source: &Source, is_large: bool) -> Demand {
@@ -145,6 +171,7 @@ impl VideoSlots {
         self.slots.iter_mut().enumerate().find_map(|(index, slot)| {
             let slot = slot.as_mut().filter(|slot| slot.target.sender == track.sender)?;
             let is_new = is_keyframe && slot.target == track && slot.current.replace(track.kind) != Some(track.kind);
+            slot.is_shown |= is_new;
             (slot.current == Some(track.kind)).then_some((index, is_new))
         })
     }
@@ -164,10 +191,8 @@ impl VideoSlots {
     }
 
     pub(crate) fn describe(&self) -> Slots {
-        let mut users = self
-            .slots
-            .iter()
-            .map(|slot| slot.as_ref().filter(|slot| slot.current.is_some()).map(|slot| slot.user.clone()));
+        let mut users =
+            self.slots.iter().map(|slot| slot.as_ref().filter(|slot| slot.is_shown).map(|slot| slot.user.clone()));
         Slots { screen: users.next().flatten(), cameras: users.collect(), limited: self.is_limited }
     }
 }
@@ -182,7 +207,7 @@ fn assign(slots: &mut [Option<Assignment>], chosen: &[(&Source, Kind)]) {
         if let Some(slot) = slots.iter_mut().flatten().find(|slot| slot.target.sender == source.sender) {
             slot.target = target;
         } else if let Some(free) = slots.iter_mut().find(|slot| slot.is_none()) {
-            *free = Some(Assignment { user: source.user.clone(), target, current: None });
+            *free = Some(Assignment { user: source.user.clone(), target, current: None, is_shown: false });
         }
     }
 }
@@ -210,13 +235,14 @@ mod tests {
         slots.plan(1, None, &cameras, now);
         assert_eq!(
             [slots.route(high, false), slots.route(low, true), slots.route(high, true)],
-            [Some((1, false)), Some((1, true)), None]
+            [None, Some((1, true)), None]
         );
         slots.estimate_bps = 2_000_000;
         slots.plan(1, None, &cameras, now);
         assert_eq!(slots.awaited().next(), None);
         slots.plan(1, None, &cameras, now + limits::RAISE_PAUSE);
         assert_eq!(slots.awaited().next(), Some(high));
+        assert_eq!(slots.route(low, false), Some((1, false)));
     }
 
     #[test]

@@ -110,7 +110,7 @@ impl WebRtc {
         let config = config
             .set_ice_lite(true)
             .set_local_ice_credentials(IceCreds { ufrag: format!("{id:016x}"), pass: password.clone() });
-        let mut rtc = config.enable_bwe(Some(Bitrate::bps(limits::INITIAL_BPS))).build(now);
+        let mut rtc = config.set_bwe_smoothing(false).enable_bwe(Some(Bitrate::bps(limits::INITIAL_BPS))).build(now);
         let answer = rtc.sdp_api().accept_offer(parsed).map_err(|error| error.to_string())?.to_sdp_string();
         let (mut microphone, mut video_inputs, mut voices, mut videos) = (None, Vec::new(), Vec::new(), Vec::new());
         for mid in offer.mids.iter().map(|mid| Mid::from(mid.as_str())) {
@@ -184,7 +184,7 @@ impl WebRtc {
         self.paths.contains(&path)
     }
 
-    /// Handles a packet from one of its paths. This and the next three methods need a [`Self::drive`] afterwards.
+    /// Handles a packet from one of its paths. This and the next four methods need a [`Self::drive`] afterwards.
     pub(crate) fn receive(&mut self, path: Path, packet: &[u8]) {
         let Some(index) = self.paths.iter().position(|known| *known == path) else { return };
         let (protocol, remote, local) = addresses(path, index);
@@ -217,6 +217,14 @@ impl WebRtc {
     pub(crate) fn probe_for(&mut self, bps: u64) {
         self.guard(|this| {
             this.rtc.bwe().set_bitrate(Bitrate::ZERO, Bitrate::bps(bps));
+            Ok(())
+        });
+    }
+
+    /// Restarts the estimator from this rate. It probes at once.
+    pub(crate) fn restart_estimate(&mut self, bps: u64) {
+        self.guard(|this| {
+            this.rtc.bwe().reset(Bitrate::bps(bps));
             Ok(())
         });
     }
