@@ -24,7 +24,11 @@ async fn configure(owner: &Person, enabled: bool, participants_max: usize) {
     let current = owner.api.get("/admin/calls").await.expect(200);
     let settings =
         json!({"enabled": enabled, "calls_max": 50, "participants_max": participants_max, "allow_apps": false});
-    owner.api.send(Call::new("PUT", "/admin/calls").json(&settings).if_match(&current["version"])).await.expect(200);
+    owner
+        .api
+        .send(Call::new("PUT", "/api/v1/admin/calls").json(&settings).if_match(&current["version"]))
+        .await
+        .expect(200);
 }
 
 impl Room {

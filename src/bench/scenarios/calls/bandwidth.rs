@@ -33,9 +33,8 @@ pub(super) async fn measure(run: &mut Run<'_>, figures: &mut CallFigures) -> Res
     devices[SLOW].lock().downlink_bits_per_s = None;
     let recovery_seconds = wait_for_recovery(&devices, receiver_before).await?;
     if recovery_seconds.is_none() {
-        figures
-            .notes
-            .push(format!("the slow receiver's picture did not recover within {BENCH_CALL_WAIT_SECONDS_MAX} s"));
+        run.report
+            .add_error(format!("the slow receiver's picture did not recover within {BENCH_CALL_WAIT_SECONDS_MAX} s"));
     }
     figures.bandwidth =
         Some(Bandwidth { receiver_before, receiver_limited, others_before, others_during, recovery_seconds });
