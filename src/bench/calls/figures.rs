@@ -62,6 +62,8 @@ pub struct Load {
     pub client_cores: f64,
     /// The server's largest resident set.
     pub peak_mb: f64,
+    /// The same without mapped files, such as its program.
+    pub own_peak_mb: f64,
     /// Audio packets that the clients sent, including silence.
     pub packets_in_per_s: f64,
     /// Those that they received.
@@ -185,11 +187,14 @@ impl fmt::Display for CallFigures {
             writeln!(f, "{name:<38}median {median:.3} of {seconds:.3?}")?;
         }
         if self.loads().next().is_some() {
-            writeln!(f, "\n{:20}  cores  peak MB    in/s   out/s  delivered  p99 ms  client cores", "")?;
+            writeln!(f, "\n{:20}  cores  peak MB    own MB    in/s   out/s  delivered  p99 ms  client cores", "")?;
         }
         for (name, load) in self.loads() {
-            let Load { cores, peak_mb, packets_in_per_s, packets_out_per_s, .. } = load;
-            write!(f, "{name:20}{cores:7.3}{peak_mb:9.1}{packets_in_per_s:8.0}{packets_out_per_s:8.0}")?;
+            let Load { cores, peak_mb, own_peak_mb, packets_in_per_s, packets_out_per_s, .. } = load;
+            write!(
+                f,
+                "{name:20}{cores:7.3}{peak_mb:9.1}{own_peak_mb:10.1}{packets_in_per_s:8.0}{packets_out_per_s:8.0}"
+            )?;
             writeln!(f, "{:11.4}{:8.1}{:14.3}", load.delivered, load.forwarding_p99_ms, load.client_cores)?;
         }
         self.janus_version.iter().try_for_each(|version| writeln!(f, "Janus {version}"))?;

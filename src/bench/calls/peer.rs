@@ -195,8 +195,8 @@ impl Driver {
         let (mut packet, mut next_tick) = (Vec::new(), Instant::now());
         let mut timer = std::pin::pin!(tokio::time::sleep(Duration::ZERO));
         while self.rtc.is_alive() {
-            let timeout = self.flush().await?.min(next_tick);
-            timer.as_mut().reset(self.throttle.next_release().map_or(timeout, |at| at.min(timeout)).into());
+            self.flush().await?;
+            timer.as_mut().reset(self.throttle.next_release().map_or(next_tick, |at| at.min(next_tick)).into());
             tokio::select! {
                 received = self.transport.receive(&mut packet) => {
                     received.map_err(failed("receive media"))?;
@@ -219,12 +219,12 @@ impl Driver {
         Ok(())
     }
 
-    /// Does everything that is due, and returns the time of the next work.
-    async fn flush(&mut self) -> Result<Instant, BenchError> {
+    /// Does everything that is due. Later timers wait for the next packet or tick, which saves the load generator wake-ups.
+    async fn flush(&mut self) -> Result<(), BenchError> {
         let op = "run the peer connection";
         loop {
             match self.rtc.poll_output().map_err(failed(op))? {
-                Output::Timeout(at) if at > Instant::now() => return Ok(at),
+                Output::Timeout(at) if at > Instant::now() => return Ok(()),
                 Output::Timeout(_) => {
                     self.rtc.handle_input(Input::Timeout(Instant::now())).map_err(failed(op))?;
                     tokio::task::coop::consume_budget().await;

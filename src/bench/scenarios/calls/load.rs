@@ -71,6 +71,7 @@ pub(super) async fn measure_server(pid: u32, calls: &[Vec<SharedDevice>], second
     while Instant::now() < end {
         tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
         machine::raise_peaks(std::slice::from_mut(&mut load.peak_mb), &[pid], machine::rss_bytes);
+        machine::raise_peaks(std::slice::from_mut(&mut load.own_peak_mb), &[pid], machine::own_bytes);
     }
     load.cores = (cpu_seconds(pid)? - server_before) / start.elapsed().as_secs_f64();
     load.client_cores = (cpu_seconds(std::process::id())? - client_before) / start.elapsed().as_secs_f64();
