@@ -6,7 +6,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UdpSocket};
 
 use crate::support::server::free_port;
-use crate::support::{Call, Options, Person, Server, Site, until, within};
+use crate::support::{Options, Person, Server, Site, until, within};
 
 /// Half a second of speech.
 const PACKETS: u64 = 25;
@@ -20,29 +20,18 @@ struct Room {
     call: String,
 }
 
-async fn configure(owner: &Person, enabled: bool, participants_max: usize) {
-    let current = owner.api.get("/admin/calls").await.expect(200);
-    let settings =
-        json!({"enabled": enabled, "calls_max": 50, "participants_max": participants_max, "allow_apps": false});
-    owner
-        .api
-        .send(Call::new("PUT", "/api/v1/admin/calls").json(&settings).if_match(&current["version"]))
-        .await
-        .expect(200);
-}
-
 impl Room {
     async fn start(member_count: usize) -> Self {
         let site = Site { port: free_port(), ..Site::default() };
         let (server, owner) = Server::start_set_up(Options { site, ..Options::default() }).await;
-        configure(&owner, true, 50).await;
+        owner.set_calls(json!({})).await;
         let mut members = Vec::new();
         for _ in 0..member_count {
             members.push(owner.invite("member", &[]).await);
         }
         let channel = owner.channel("private", &members.iter().collect::<Vec<_>>()).await;
-        let call = owner.api.post(&format!("/channels/{channel}/calls"), json!({})).await.expect(201);
-        Self { server, owner, members, channel, call: call["id"].as_str().unwrap().to_owned() }
+        let call = owner.start_call(&channel).await;
+        Self { server, owner, members, channel, call }
     }
 
     /// Joins and speaks.
@@ -157,7 +146,7 @@ async fn losing_access_ends_the_media() {
 
     let last = room.join(&room.members[4]);
     hear_each_other(&staying, &last).await;
-    configure(&room.owner, false, 50).await;
+    room.owner.set_calls(json!({"enabled": false})).await;
     assert_eq!([closing_code(&staying).await, closing_code(&last).await], ["calls_disabled"; 2]);
     until("the media port is released", async || UdpSocket::bind(room.server.address()).await.ok()).await;
     room.server.stop().await;
@@ -166,7 +155,7 @@ async fn losing_access_ends_the_media() {
 #[tokio::test]
 async fn a_non_member_and_one_too_many_are_refused() {
     let mut room = Room::start(2).await;
-    configure(&room.owner, true, 2).await;
+    room.owner.set_calls(json!({"participants_max": 2})).await;
     let (first, second) = (room.join(&room.owner), room.join(&room.members[0]));
     hear_each_other(&first, &second).await;
     let outsider = room.owner.invite("admin", &[]).await;

@@ -159,10 +159,11 @@ fn configure(program: &Path, folder: &Path, port: u16) -> std::io::Result<()> {
         std::fs::create_dir(folder.join(kind))?;
         std::os::unix::fs::symlink(modules.join(kind).join(name), folder.join(kind).join(name))?;
     }
-    let path = folder.display();
+    // A fixed set of event loops tends to cost less than its default, a thread per connection.
+    let (path, cores) = (folder.display(), std::thread::available_parallelism()?);
     let core = format!(
         r#"general: {{ plugins_folder = "{path}/plugins"; transports_folder = "{path}/transports"; loggers_folder = "{path}";
-            interface = "127.0.0.1"; debug_level = 3; debug_colors = false; session_timeout = 0; }}
+            interface = "127.0.0.1"; debug_level = 3; debug_colors = false; session_timeout = 0; event_loops = {cores}; }}
         nat: {{ ice_lite = true; ignore_mdns = true; ice_enforce_list = "{INTERFACE}"; }}"#
     );
     let transport = format!(r#"general: {{ json = "compact"; ws = true; ws_ip = "127.0.0.1"; ws_port = {port}; }}"#);
