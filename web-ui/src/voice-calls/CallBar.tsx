@@ -1,6 +1,6 @@
 // The state and the controls of the user's call. It needs no live store, so it also works while the chat starts again.
 import { Button, Modal } from "@mantine/core";
-import { type ReactNode, useEffect, useState } from "react";
+import { type MouseEvent, type ReactNode, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { KEYS } from "../chat/keys";
 import { useErrorText } from "../ui/error-text";
@@ -21,9 +21,15 @@ export function CallBar({ session, title, isRinging, children }: Props) {
   const { t } = useTranslation();
   const { status, participants, answeredMs, maySend, screen } = session.state.use();
   const isAlone = status === "connected" && participants.length < 2;
+  const wasClicked = useRef(false);
+  // The bar appears where the call button was, so a double click on that would turn on the camera.
+  const ignoreSecondClick = (event: MouseEvent) => {
+    wasClicked.current ||= event.detail < 2;
+    if (!wasClicked.current) event.stopPropagation();
+  };
   return (
     // `data-unkept` prevents automatic reloads.
-    <div className="vc-bar" data-status={status} data-unkept>
+    <div className="vc-bar" data-status={status} data-unkept onClickCapture={ignoreSecondClick}>
       <Icon name={status === "reconnecting" ? "alert" : "call"} size={20} />
       <div className="vc-text">
         {title}

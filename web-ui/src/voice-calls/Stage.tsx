@@ -28,7 +28,7 @@ export function Stage({ session, mayModerate }: { session: CallSession; mayModer
   );
   useEffect(() => () => session.setView({ cameras: 0, screen: false }), [session]);
   const toggleFullScreen = () =>
-    void (document.fullscreenElement ? document.exitFullscreen() : pictures.current?.requestFullscreen?.());
+    void (document.fullscreenElement ? document.exitFullscreen?.() : pictures.current?.requestFullscreen?.());
   return (
     <div className="vc-stage" data-screen={presenter !== null || undefined}>
       <div className="vc-pictures" ref={pictures}>
@@ -46,7 +46,7 @@ export function Stage({ session, mayModerate }: { session: CallSession; mayModer
             {t("calls.limited")}
           </p>
         ) : null}
-        {"fullscreenEnabled" in document && document.fullscreenEnabled ? (
+        {"exitFullscreen" in document && document.fullscreenEnabled ? (
           <div className="vc-corner">
             <IconButton icon="full_screen" label={t("calls.full_screen")} onClick={toggleFullScreen} />
           </div>
