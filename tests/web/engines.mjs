@@ -14,6 +14,8 @@ import { patience, WEB } from "./browser.mjs";
 const WebSocket = createRequire(new URL("package.json", WEB))("ws");
 const until = patience(90_000);
 const HEIGHT = 800;
+/** Simulated devices without a prompt, and sound without a real click. */
+const FIREFOX_MEDIA = { "media.navigator.streams.fake": true, "media.navigator.permission.disabled": true, "media.autoplay.default": 0 };
 
 /**
  * @typedef {object} Page
@@ -82,7 +84,7 @@ const asyncScript = (expression) => ({ script: `Promise.resolve(${expression}).t
 /** @param {Launch} launch @returns {Promise<Page>} */
 async function firefox({ port, width, home, run, ready }) {
   // Without DNS, Firefox cannot contact its vendor.
-  const prefs = { "marionette.port": port, "network.dns.disabled": true };
+  const prefs = { "marionette.port": port, "network.dns.disabled": true, ...FIREFOX_MEDIA };
   const lines = Object.entries(prefs).map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`);
   writeFileSync(join(home, "user.js"), lines.join(""));
   run([process.env.HOLDFAST_FIREFOX ?? "firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", home]);

@@ -19,3 +19,8 @@ fn calls_continue_when_their_host_fails() {
 fn calls_span_sites_and_survive_the_loss_of_one() {
     super::with_own_servers("voice-calls/sites.mjs", 0);
 }
+
+#[test]
+fn firefox_and_chromium_share_a_call() {
+    super::with_own_servers("voice-calls/firefox.mjs", 0);
+}

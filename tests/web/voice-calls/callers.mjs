@@ -8,9 +8,10 @@ import { ask, gather, http, signedIn, useServer } from "../people.mjs";
 import { SiteMachine } from "../site-machines.mjs";
 import { installDevices, installProbes, readFrame } from "./devices.mjs";
 
+/** Marc's tone is also that of Firefox's simulated microphone. */
 const PEOPLE = {
-  olivia: { name: "Olivia Stone", hertz: 500, colour: "#f00", locale: "en" },
-  marc: { name: "Marc Dubois", hertz: 1_150, colour: "#0f0", locale: "en" },
+  olivia: { name: "Olivia Stone", hertz: 440, colour: "#f00", locale: "en" },
+  marc: { name: "Marc Dubois", hertz: 1_000, colour: "#0f0", locale: "en" },
   li: { name: "李娜", hertz: 1_850, colour: "#00f", locale: "zh-CN" },
 };
 /** So many measurements in a row must agree, so that a gap in a tone does not pass for silence. */

@@ -81,11 +81,14 @@ export function installProbes() {
   };
   const pathOf = async (connection) => {
     const stats = await connection.getStats();
-    const { selectedCandidatePairId } = [...stats.values()].find(({ type }) => type === "transport");
-    const { protocol, address, port } = stats.get(stats.get(selectedCandidatePairId).remoteCandidateId);
+    const pair = stats.get([...stats.values()].find(({ type }) => type === "transport")?.selectedCandidatePairId);
+    if (!pair) return [];
+    const { protocol, address, port } = stats.get(pair.remoteCandidateId);
     return { protocol, address, port, sends: connection.getSenders().some(({ track }) => track) };
   };
-  globalThis.probes = {
+  /** The page stops watching a connection a moment before it closes it. */
+  const isInUse = (connection) => connection.connectionState === "connected" && connection.oniceconnectionstatechange;
+  window.probes = {
     /** Those of the tones that are in the decoded sound of a playing element. */
     audible(tones) {
       const spectra = [...players].filter(({ srcObject, paused, muted }) => srcObject && !paused && !muted).map(spectrumOf);
@@ -93,8 +96,13 @@ export function installProbes() {
     },
     /** Changes when the page plays the sound of another link. */
     streamId: () => [...players].find(({ srcObject }) => srcObject).srcObject.id,
+    /** The energy of all decoded sound so far. */
+    async energy() {
+      const stats = [...(await connections.at(-1).getStats()).values()];
+      return stats.reduce((sum, { type, totalAudioEnergy = 0 }) => sum + (type === "inbound-rtp" ? totalAudioEnergy : 0), 0);
+    },
     rings: () => ringtones.some((source) => source.context.state === "running"),
-    paths: () => Promise.all(connections.filter(({ connectionState }) => connectionState === "connected").map(pathOf)),
+    paths: async () => (await Promise.all(connections.filter(isInUse).map(pathOf))).flat(),
   };
 }
 

@@ -63,7 +63,7 @@ step("media follows a virtual IP that is added while the server runs", async (t)
 
 const outside = { host: addAddress(), port: 30_000 };
 
-step("the call continues after a restart with another port, and a page that cannot reach it names the port", async () => {
+step("the call continues after a restart with another port, and a page that cannot reach it names the port", async (t) => {
   appendFileSync(`${server.folder}/data/holdfast.toml`, `[calls]\nlisten = "${server.host}:${MEDIA_PORT}"\naddresses = ["${outside.host}:${outside.port}"]\n`);
   server.kill();
   await marc.reads(marc.t.calls.status.reconnecting);
@@ -71,8 +71,9 @@ step("the call continues after a restart with another port, and a page that cann
   await until("the new port", async () => (await marc.path())?.port === MEDIA_PORT);
   await allHear([olivia, marc]);
   branch.drop(`dport ${MEDIA_PORT}`);
-  await li.join();
+  const clickedMs = await li.join();
   await li.page.getByRole("alert").filter({ hasText: `${server.host}:${MEDIA_PORT}` }).waitFor();
+  t.diagnostic(`from Join to the message: ${Date.now() - clickedMs} ms`);
   await li.hasReleasedDevices();
   await audit(li.page, "calls-blocked", until);
 });
