@@ -48,7 +48,7 @@ pub(crate) const HEADER_BYTES: usize = 64;
 /// The assumed bandwidth of a receiver until it is measured.
 pub(crate) const INITIAL_BPS: u64 = 1_000_000;
 /// How often the estimate starts again while a receiver gets less video than it wants.
-pub(crate) const RESTART_INTERVAL: Duration = Duration::from_secs(8);
+pub(crate) const RESTART_INTERVAL: Duration = Duration::from_secs(5);
 /// The least rate that it starts from. The first probes have three and six times that.
 pub(crate) const RESTART_BPS_MIN: u64 = 150_000;
 /// The bandwidth to probe for while a screen is shared. A still screen sends little until it scrolls.

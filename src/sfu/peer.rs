@@ -176,6 +176,7 @@ impl Peer {
             (self.probed_bps, self.due) = (wanted, now);
             self.webrtc.probe_for(wanted);
         }
+        self.videos.cut(now).for_each(|index| self.webrtc.abandon(index));
         let slots = self.videos.describe();
         tracing::trace!(id = self.webrtc.id, estimate = self.videos.estimate_bps, wanted, ?slots, "video is allocated");
         self.status.send_if_modified(|status| std::mem::replace(&mut status.slots, slots) != status.slots);

@@ -181,6 +181,13 @@ impl VideoSlots {
         (self.slots[index], self.reduced) = (None, Some(now));
     }
 
+    /// The slots that forward nothing, if this plan has reduced the video.
+    pub(crate) fn cut(&self, now: Instant) -> impl Iterator<Item = usize> {
+        (0..self.slots.len()).filter(move |index| {
+            self.reduced == Some(now) && self.slots[*index].as_ref().is_none_or(|slot| slot.current.is_none())
+        })
+    }
+
     pub(crate) fn target(&self, index: usize) -> Option<Track> {
         Some(self.slots.get(index)?.as_ref()?.target)
     }

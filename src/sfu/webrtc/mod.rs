@@ -229,6 +229,11 @@ impl WebRtc {
         });
     }
 
+    /// Gives up repairing the losses of a video slot, which would prolong the congestion that caused them.
+    pub(crate) fn abandon(&mut self, index: usize) {
+        self.videos[index].forget_sent(&mut self.rtc);
+    }
+
     /// The bytes that wait in a video slot.
     pub(crate) fn backlog(&mut self, index: usize) -> usize {
         let mut api = self.rtc.direct_api();

@@ -11,6 +11,11 @@ const FRAME_MS: u64 = 20;
 /// How far a source's timestamps may run ahead of their arrival.
 const JITTER_MAX: Duration = Duration::from_secs(2);
 
+/// The packets kept for retransmission, their age, and their share of the traffic: str0m's defaults.
+const RESEND_PACKETS_MAX: usize = 1_000;
+const RESEND_AGE_MAX: Duration = Duration::from_secs(3);
+const RESEND_SHARE_MAX: f32 = 0.15;
+
 pub(crate) struct Outlet {
     pub(crate) mid: Mid,
     pub(super) pt: Pt,
@@ -48,6 +53,13 @@ impl Outlet {
         let (ssrc, rtx) = rtc.direct_api().stream_tx_by_mid(mid, None).map(|stream| (stream.ssrc(), stream.rtx()))?;
         rtc.direct_api().remove_stream_tx(ssrc);
         Some(Self { mid, pt, undeclared: Some((ssrc, rtx)), clock: Clock::default() })
+    }
+
+    /// Retransmits nothing that has been sent so far.
+    pub(super) fn forget_sent(&self, rtc: &mut Rtc) {
+        if let Some(stream) = rtc.direct_api().stream_tx_by_mid(self.mid, None) {
+            stream.set_rtx_cache(RESEND_PACKETS_MAX, RESEND_AGE_MAX, Some(RESEND_SHARE_MAX));
+        }
     }
 
     pub(super) fn write(&mut self, rtc: &mut Rtc, frame: &MediaData, is_new_source: bool) -> Result<(), RtcError> {
