@@ -226,7 +226,7 @@ async fn a_storm_of_sign_ins_is_weathered_in_bounded_memory() {
         }
     }
     // Two hashes of 19 MiB at once, whatever the number of people at the door.
-    let grown_mib = (server.peak_rss_kib() - before_kib) / 1024;
+    let grown_mib = server.peak_rss_kib().saturating_sub(before_kib) / 1024;
     assert!(grown_mib < 120, "the storm cost {grown_mib} MiB");
     owner.api.get("/me").await.expect(200);
     server.stop().await;

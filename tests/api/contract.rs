@@ -98,6 +98,7 @@ async fn other_methods_are_405_in_json() {
 #[tokio::test]
 async fn unknown_ids_are_404() {
     let (mut server, owner, places) = start().await;
+    owner.set_calls(json!({})).await;
     for route in all().into_iter().filter(|route| route.who != Who::App) {
         for name in placeholders(route.path) {
             // Names are texts: `backups.rs`, `files.rs`, `pictures.rs` and `marks.rs` ask for those that are not there.
@@ -108,6 +109,7 @@ async fn unknown_ids_are_404() {
             }
             let code = match name.as_str() {
                 "channel_id" | "seq" if route.path.starts_with("/cases/") => "case_not_found",
+                "call_id" | "user_id" if route.path.contains("{call_id}") => "call_ended",
                 "assistant_id" => "assistant_not_found",
                 "desk_id" => "desk_not_found",
                 "question_id" => "question_not_found",

@@ -131,7 +131,7 @@ async fn whatever_it_answers_nobody_is_disabled_and_an_alarm_says_why() {
     directory.put(corp.body(json!({}))).await.expect(200);
     assert_eq!(directory.sync().await["people"], 1_000);
     assert!(directory.alarms().await.is_empty());
-    assert!(server.peak_rss_kib() - memory_kib < 256 << 10);
+    assert!(server.peak_rss_kib().saturating_sub(memory_kib) < 256 << 10);
     server.kill9();
 }
 

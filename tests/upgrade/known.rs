@@ -288,7 +288,8 @@ fn acts_in(dir: &Path, found: &mut BTreeSet<String>) {
 fn every_act_of_the_rules_is_in_the_list() {
     let mut found = BTreeSet::new();
     acts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/core"), &mut found);
-    found.retain(|act| !UNUSED_ACTS.contains(&act.as_str()) && act != holdfast::core::chat::buttons::DATA_KEY);
+    // The keys of a message's `data` have the same form.
+    found.retain(|act| !UNUSED_ACTS.contains(&act.as_str()) && !act.starts_with("holdfast."));
     let known = |act: &str| ACTS.iter().any(|(_, names)| names.contains(&act));
     let missing: Vec<&String> = found.iter().filter(|act| !known(act)).collect();
     assert_eq!(missing, Vec::<&String>::new(), "acts that the list has not");

@@ -54,6 +54,7 @@ mod tests {
         assert!(switched_on.pair.on_standby.take().unwrap().starts_with("/usr/local/lib/holdfast/virtual-ip remove"));
         assert_eq!(switched_on.backup.drill_key.take().as_deref(), Some("/etc/holdfast/drill-key.txt"));
         assert_eq!(switched_on.files.virus_scanner.take().as_deref(), Some("/run/clamav/clamd.ctl"));
+        assert_eq!(switched_on.calls.listen.take().as_deref(), Some("0.0.0.0:8447"));
         assert_eq!(switched_on, Config::default());
     }
 

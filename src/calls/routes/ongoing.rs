@@ -5,6 +5,7 @@ use axum::http::StatusCode;
 use holdfast_api::extract::{Authed, Json, Place};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
+use holdfast_core::access::{self, Seat};
 use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
@@ -103,6 +104,9 @@ pub(crate) async fn start(
     Json(body): Json<CallCreate>,
 ) -> Result<(StatusCode, axum::Json<CallEntry>), ApiError> {
     let (app, view) = (&calls.app, calls.app.node.projection());
+    Seat::find(view, &access::stream(view, channel)?.channel, (user.id(), user.role()))?
+        .read()
+        .map_err(Refusal::from)?;
     // Older rules would take the message without starting a call.
     voice_calls::require_enabled(view, user.id())?;
     if let Some(unreachable) = body.replaces {

@@ -39,6 +39,7 @@ pub(super) fn scope(name: &str) -> Option<Scope> {
         | ("pair", "listen" | "addresses" | "level_max" | "pass_through")
         | ("pair", "on_active" | "on_standby" | "hook_timeout_seconds")
         | ("sites", "listen")
+        | ("calls", "listen" | "addresses")
         | ("backup", "drill_key")
         | ("files", "cache_mib")
         | ("search", "index")

@@ -9,7 +9,7 @@ pub(super) fn routes() -> Vec<Route> {
     let settings = json!({"enabled": false, "calls_max": 5, "participants_max": 5, "allow_apps": false});
     vec![
         route("GET", "/calls", Guest),
-        with_body("POST", "/channels/{channel_id}/calls", Guest, json!({})),
+        with_body("POST", "/channels/{channel_id}/calls", Guest, json!({"replaces": "77"})),
         route("POST", "/channels/{channel_id}/calls/{call_id}/decline", Guest),
         route("DELETE", "/channels/{channel_id}/calls/{call_id}/participants/{user_id}", Guest),
         route("GET", "/admin/calls", Auditor),

@@ -116,8 +116,6 @@ async fn cause_all(world: &World) {
     insider.api.post(&format!("/channels/{}/read", world.direct), json!({"seq": 2})).await.expect(202);
     colleague.api.delete_version(&world.at(&format!("messages/{seq}")), 1).await.expect(200);
     insider.vote(&world.at("messages/4/poll"), &[]).await;
-    world.owner.set_calls(json!({})).await;
-    colleague.start_call(&world.channel).await;
     insider.api.put("/me/keywords", json!({"keywords": []})).await.expect(200);
     insider.api.put(&format!("/channels/{}/closed", world.direct), json!({"last_seq": 2})).await.expect(204);
     colleague.api.post(&world.at("typing"), json!({})).await.expect(204);
@@ -158,6 +156,8 @@ async fn cause_all(world: &World) {
             awaited.retain(|name| frame["event"] != *name);
         }
     }
+    owner.set_calls(json!({})).await;
+    colleague.start_call(&world.channel).await;
 }
 
 #[test]

@@ -28,9 +28,10 @@ fn the_feed_has_each_event_as_it_happened_until_it_expires() {
         events.extend(sites[0].ok(by(mia), message(general, 1, "first")).events);
         for step in 0..400 {
             let commands = sites[step % 2].node.step(random.step()).into_iter().take(3);
-            for envelope in
-                commands.filter(|one| !matches!(one.command, Some(Command::NoteRestore(_) | Command::Feed(_))))
-            {
+            // The call settings send a `settings.updated` without a change, which the feed leaves out.
+            for envelope in commands.filter(|one| {
+                !matches!(one.command, Some(Command::NoteRestore(_) | Command::Feed(_) | Command::VoiceCall(_)))
+            }) {
                 let applied = sites[step % 2].run(envelope.actor.unwrap(), envelope.command.unwrap());
                 events.extend(applied.events.into_iter().filter(|_| step % 2 == 0));
             }
