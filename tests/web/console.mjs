@@ -346,7 +346,7 @@ test("in Chinese every page fits the smallest phone and the widest screen, and n
     await phone.goto(`${first.url}${path}`);
     await settled(phone);
     // Settings whose names look like the keys of texts.
-    const said = (await phone.locator("body").innerText()).replaceAll(/files\.cache_mib|sites\.listen/g, "");
+    const said = (await phone.locator("body").innerText()).replaceAll(/files\.cache_mib|sites\.listen|calls\.(listen|addresses)/g, "");
     assert.deepEqual(said.match(missing) ?? [], [], `texts that are missing on ${path}`);
     assert.equal(await phone.getByRole("alert").count(), 0, `no error on ${path}`);
     for (const width of [2560, 360]) {
