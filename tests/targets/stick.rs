@@ -38,7 +38,7 @@ async fn the_commands_of_the_note_bring_the_chat_back() {
 
     let other = tempfile::tempdir().unwrap();
     let copy = other.path().join("holdfast");
-    let note = std::fs::read_to_string(stick.join("README.txt")).unwrap();
+    let note = std::fs::read_to_string(stick.join("README.txt")).expect("the binary is within PROGRAM_BYTES_MAX");
     assert!(note.contains("private key") && note.contains("私钥"), "{note}");
     let commands: Vec<&str> = note.lines().filter_map(|line| line.strip_prefix("    ")).collect();
     // All but the last, which serves until it is ended.

@@ -22,7 +22,7 @@ const BEGINS: &str = "Holdfast ";
 /// Bytes of a note that is read back.
 const NOTE_BYTES_MAX: usize = 64 << 10;
 /// The largest program that is copied: well over the limit of a release. A debug build fits only without its symbols.
-const PROGRAM_BYTES_MAX: u64 = 176 << 20;
+const PROGRAM_BYTES_MAX: u64 = 208 << 20;
 /// So many times its size must be free: it never takes the room of the next backups.
 const ROOM: u64 = 8;
 
