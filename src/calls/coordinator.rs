@@ -56,6 +56,9 @@ impl Calls {
     /// Opens or closes the port as the settings say.
     pub(crate) fn update_port(&self) {
         self.port.set_open(self.is_enabled() && !self.app.stopping.is_cancelled());
+        if let Some(cluster) = self.app.group.cluster() {
+            cluster.set_lacks_media_port(self.port.failure().is_some());
+        }
     }
 
     pub(crate) async fn propose(&self, call: &OngoingCall, action: Action) -> Result<(), ApiError> {
@@ -65,7 +68,7 @@ impl Calls {
 
     /// Sends a pulse at every heartbeat, and at once when a route has changed.
     async fn send_pulses(&self) {
-        let (mut due, mut generations) = (Instant::now(), Vec::new());
+        let (mut due, mut generations) = (Instant::now(), HashSet::new());
         loop {
             let is_due = Instant::now() >= due;
             if is_due {
@@ -79,7 +82,8 @@ impl Calls {
             }
             let (hosts, current) =
                 (Hosts::of(&self.app), self.ongoing().iter().map(|call| (call.id, call.row.generation)).collect());
-            if std::mem::replace(&mut generations, current) != generations || is_due || **self.pulse.borrow() != hosts {
+            let has_moved_or_ended = !std::mem::replace(&mut generations, current).is_subset(&generations);
+            if has_moved_or_ended || is_due || **self.pulse.borrow() != hosts {
                 self.pulse.send_replace(Arc::new(hosts));
             }
             sleep(limits::COORDINATION).await;

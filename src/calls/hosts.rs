@@ -51,8 +51,9 @@ impl Hosts {
         let eligible = app.group.cluster().map_or(numbers, |cluster| {
             let nodes = cluster.status().nodes.into_iter();
             nodes
-                .filter(|node| !node.replica && !node.drained && cluster.is_fit(node.number))
+                .filter(|node| !node.replica && !node.drained)
                 .map(|node| node.number)
+                .filter(|node| cluster.is_fit(*node) && !cluster.lacks_media_port(*node))
                 .collect()
         });
         Self {

@@ -37,6 +37,7 @@ pub(crate) struct Health {
     pub(crate) backups_since: Option<Instant>,
     pub(crate) exposed_since_ms: Option<u64>,
     pub(crate) connections: u64,
+    pub(crate) lacks_media_port: bool,
     /// Of a read replica: see [`Report::path`].
     pub(crate) path: Vec<u32>,
 }
@@ -157,6 +158,7 @@ impl Shared {
         let (chain_index, chain) = self.health.lock().chain.clone();
         let (connections, share) = (self.health.lock().connections, self.host.file_share());
         let path = self.health.lock().path.clone();
+        let lacks_media_port = self.health.lock().lacks_media_port;
         let applied_epoch = *self.relay.epoch.borrow();
         Report {
             applied_epoch,
@@ -178,6 +180,7 @@ impl Shared {
             files: share.files,
             file_bytes: share.bytes,
             is_replica: self.is_replica,
+            lacks_media_port,
         }
     }
 

@@ -297,6 +297,21 @@ impl Cluster {
         self.0.health.lock().connections = count;
     }
 
+    /// Tells the other nodes whether this one has failed to open its media port.
+    pub fn set_lacks_media_port(&self, lacks: bool) {
+        self.0.health.lock().lacks_media_port = lacks;
+    }
+
+    /// Whether a node has failed to open its media port.
+    #[must_use]
+    pub fn lacks_media_port(&self, member: Member) -> bool {
+        if member == self.0.me {
+            self.0.health.lock().lacks_media_port
+        } else {
+            self.0.peers.get(member).report.lacks_media_port
+        }
+    }
+
     /// The node that is named for the scheduled backups.
     #[must_use]
     pub fn backup_node(&self) -> Option<Member> {

@@ -269,6 +269,9 @@ pub(crate) struct Report {
     /// The members to which it has no working link. Version 0.2.0 names none.
     #[prost(uint32, repeated, tag = "16")]
     pub(crate) unreached: Vec<u32>,
+    /// Calls are on, and it cannot open their port.
+    #[prost(bool, tag = "17")]
+    pub(crate) lacks_media_port: bool,
 }
 
 /// What an operator asks of the leader: the first of the optional fields that is set, or else to mark `nodes` as leaving.

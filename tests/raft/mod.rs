@@ -13,6 +13,7 @@ mod policy;
 mod repairs;
 mod replicas;
 mod serving;
+mod voice_calls;
 mod years;
 
 pub(crate) use conversion::SENDERS;

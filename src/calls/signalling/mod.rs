@@ -119,7 +119,6 @@ async fn serve(calls: &Calls, socket: &mut Socket, arrival: Arrival) -> Result<s
         return Err(End::Closed);
     }
     let _permit = take_link(calls, grant.caller.user())?;
-    calls.update_port();
     let sfu = calls.port.sfu().ok_or_else(|| {
         ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "media_unavailable", "The server cannot open its media port.")
     })?;
@@ -142,6 +141,8 @@ async fn admit(calls: &Calls, credentials: &Credentials) -> Result<Grant, ApiErr
         // A refusal would end the client's call, and this node may only be behind.
         Err(_) => return Err(not_active()),
     };
+    // Calls may have been turned on since the last pulse.
+    calls.update_port();
     let Some((call, _)) = grant.call.as_ref().filter(|(call, _)| app.node.is_clustered() && call.row.generation == 0)
     else {
         return Ok(grant);

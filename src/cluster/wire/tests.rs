@@ -23,6 +23,7 @@ fn report() -> Report {
         files_lost: 14,
         files_unavailable: 15,
         unreached: Vec::new(),
+        lacks_media_port: false,
     }
 }
 
