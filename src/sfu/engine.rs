@@ -11,7 +11,7 @@ use tokio::time::sleep_until;
 
 use crate::framing::PACKET_BYTES_MAX;
 use crate::peer::{Media, Peer, PeerId, Received};
-use crate::room::{Peers, Room};
+use crate::room::{Peers, Room, want_keyframe};
 use crate::transport::{Path, Transport};
 use crate::webrtc::binding_request;
 use crate::{Control, Join, Load, MediaError, limits};
@@ -165,11 +165,7 @@ impl Engine {
         while let Some(received) = self.received.pop_front() {
             match received {
                 Received::Frame(sender, frame) => self.forward(sender, &frame),
-                Received::KeyframeRequest(track) => {
-                    if let Some(sender) = self.peers.get_mut(&track.sender) {
-                        sender.layers[track.kind as usize].wants_keyframe = true;
-                    }
-                }
+                Received::KeyframeRequest(track) => want_keyframe(&mut self.peers, track),
             }
         }
     }

@@ -161,12 +161,9 @@ impl Peer {
     /// Chooses its video from the room's sources.
     pub(crate) fn plan(&mut self, screen: Option<&Source>, cameras: &[Source], now: Instant) {
         let (screen, cameras) = if self.webrtc.is_connected() { (screen, cameras) } else { (None, &[][..]) };
+        let plan = self.videos.plan(self.webrtc.id, screen, cameras, now);
         // In coarse steps, because each increase starts a probe.
-        let wanted = self
-            .videos
-            .plan(self.webrtc.id, screen, cameras, now)
-            .next_multiple_of(limits::INITIAL_BPS)
-            .min(limits::PROBE_BPS_MAX);
+        let wanted = plan.wanted_bps.next_multiple_of(limits::INITIAL_BPS).min(limits::PROBE_BPS_MAX);
         if wanted > 0 && self.probed_bps == 0 {
             self.webrtc.restart_estimate(limits::INITIAL_BPS);
         } else if self.videos.take_restart(now) {
@@ -176,7 +173,9 @@ impl Peer {
             (self.probed_bps, self.due) = (wanted, now);
             self.webrtc.probe_for(wanted);
         }
-        self.videos.cut(now).for_each(|index| self.webrtc.abandon(index));
+        if plan.is_reduced {
+            self.videos.idle().for_each(|index| self.webrtc.abandon(index));
+        }
         let slots = self.videos.describe();
         tracing::trace!(id = self.webrtc.id, estimate = self.videos.estimate_bps, wanted, ?slots, "video is allocated");
         self.status.send_if_modified(|status| std::mem::replace(&mut status.slots, slots) != status.slots);

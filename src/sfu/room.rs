@@ -7,10 +7,17 @@ use std::time::Instant;
 use foldhash::HashMap;
 
 use crate::peer::{Peer, PeerId};
-use crate::video::Kind;
+use crate::video::{Kind, Track};
 use crate::{Join, MediaError, Participant, Sending};
 
 pub(crate) type Peers = HashMap<PeerId, Peer>;
+
+/// The next plan requests it.
+pub(crate) fn want_keyframe(peers: &mut Peers, track: Track) {
+    if let Some(sender) = peers.get_mut(&track.sender) {
+        sender.layers[track.kind as usize].wants_keyframe = true;
+    }
+}
 
 #[derive(Default)]
 pub(crate) struct Room {
@@ -24,6 +31,10 @@ impl Room {
         self.members.iter().filter_map(|id| peers.get(id))
     }
 
+    fn find<'a>(&self, peers: &'a Peers, user: &str) -> Option<(&'a Peer, &'a Join)> {
+        self.peers(peers).find_map(|peer| Some((peer, peer.seat.as_ref().filter(|seat| *seat.user == *user)?)))
+    }
+
     pub(crate) fn for_each(&self, peers: &mut Peers, mut work: impl FnMut(&mut Peer)) {
         for id in &self.members {
             if let Some(peer) = peers.get_mut(id) {
@@ -34,8 +45,7 @@ impl Room {
 
     /// Checks a request to join. Returns the user's connection that it replaces.
     pub(crate) fn admit(&self, peers: &Peers, join: &Join) -> Result<Option<PeerId>, MediaError> {
-        match self.peers(peers).find_map(|peer| Some((peer, peer.seat.as_ref().filter(|seat| seat.user == join.user)?)))
-        {
+        match self.find(peers, &join.user) {
             Some((_, seat)) if join.rejoin && seat.device != join.device => Err(MediaError::Replaced),
             Some((peer, _)) => Ok(Some(peer.webrtc.id)),
             None if self.members.len() >= join.participants_max as usize => {
@@ -79,12 +89,10 @@ impl Room {
     }
 
     pub(crate) fn mute(&self, peers: &mut Peers, user: &str) {
-        self.for_each(peers, |peer| {
-            if let Some(seat) = peer.seat.as_mut().filter(|seat| *seat.user == *user && !seat.sending.muted) {
-                seat.sending.muted = true;
-                peer.status.send_modify(|status| status.mutes += 1);
-            }
-        });
+        let Some((peer, seat)) = self.find(peers, user).filter(|(_, seat)| !seat.sending.muted) else { return };
+        let (id, sending) = (peer.webrtc.id, Sending { muted: true, ..seat.sending });
+        peer.status.send_modify(|status| status.mutes += 1);
+        self.set_sending(peers, id, sending);
     }
 
     /// Gives the members the list of participants, if it has changed.
@@ -111,9 +119,7 @@ impl Room {
             awaited.extend(peer.videos.awaited());
         });
         for track in awaited {
-            if let Some(sender) = peers.get_mut(&track.sender) {
-                sender.layers[track.kind as usize].wants_keyframe = true;
-            }
+            want_keyframe(peers, track);
         }
         self.for_each(peers, |peer| peer.request_keyframes(now));
     }

@@ -77,6 +77,15 @@ struct Assignment {
     is_shown: bool,
 }
 
+/// The result of choosing a receiver's tracks.
+#[derive(Default)]
+pub(crate) struct Plan {
+    /// The bandwidth that all tracks would need.
+    pub(crate) wanted_bps: u64,
+    /// A camera has lost its slot or its high layer.
+    pub(crate) is_reduced: bool,
+}
+
 /// A receiver's video slots. The first is the screen's.
 pub(crate) struct VideoSlots {
     slots: Vec<Option<Assignment>>,
@@ -110,9 +119,9 @@ impl VideoSlots {
         bytes as u64 * 8 <= self.estimate_bps * limits::BACKLOG_SECONDS_MAX
     }
 
-    /// Chooses tracks for the receiver `own`. `cameras` has the latest speaker first. Returns the bandwidth that all would need.
-    pub(crate) fn plan(&mut self, own: PeerId, screen: Option<&Source>, cameras: &[Source], now: Instant) -> u64 {
-        let Some(camera_slots) = self.slots.len().checked_sub(1) else { return 0 };
+    /// Chooses tracks for the receiver `own`. `cameras` has the latest speaker first.
+    pub(crate) fn plan(&mut self, own: PeerId, screen: Option<&Source>, cameras: &[Source], now: Instant) -> Plan {
+        let Some(camera_slots) = self.slots.len().checked_sub(1) else { return Plan::default() };
         let may_raise = self.reduced.is_none_or(|at| now >= at + limits::RAISE_PAUSE);
         let screen = screen.filter(|source| self.view.screen && source.sender != own);
         // A screen has one layer. If that is too fast, its backlog interrupts it, and the receiver gets still pictures.
@@ -149,7 +158,8 @@ impl VideoSlots {
             }
         }
         let for_cameras: u64 = demands.iter().filter_map(|demand| demand.bps.last()).sum();
-        for_cameras * 2 + screen.map_or(0, |source| limits::SCREEN_PROBE_BPS.max(source.keyframe_bytes as u64 * 8))
+        let for_screen = screen.map_or(0, |source| limits::SCREEN_PROBE_BPS.max(source.keyframe_bytes as u64 * 8));
+        Plan { wanted_bps: for_cameras * 2 + for_screen, is_reduced }
     }
 
     /// Whether to restart the estimate now. After losses, str0m's estimator does not probe until it has seen more traffic.
@@ -181,11 +191,9 @@ impl VideoSlots {
         (self.slots[index], self.reduced) = (None, Some(now));
     }
 
-    /// The slots that forward nothing, if this plan has reduced the video.
-    pub(crate) fn cut(&self, now: Instant) -> impl Iterator<Item = usize> {
-        (0..self.slots.len()).filter(move |index| {
-            self.reduced == Some(now) && self.slots[*index].as_ref().is_none_or(|slot| slot.current.is_none())
-        })
+    /// The slots that forward nothing.
+    pub(crate) fn idle(&self) -> impl Iterator<Item = usize> {
+        (0..self.slots.len()).filter(|index| self.slots[*index].as_ref().is_none_or(|slot| slot.current.is_none()))
     }
 
     pub(crate) fn target(&self, index: usize) -> Option<Track> {
@@ -239,13 +247,13 @@ mod tests {
         );
         assert_eq!(slots.describe().cameras, [Some("2".into()), None]);
         slots.estimate_bps = 300_000;
-        slots.plan(1, None, &cameras, now);
+        assert!(slots.plan(1, None, &cameras, now).is_reduced);
         assert_eq!(
             [slots.route(high, false), slots.route(low, true), slots.route(high, true)],
             [None, Some((1, true)), None]
         );
         slots.estimate_bps = 2_000_000;
-        slots.plan(1, None, &cameras, now);
+        assert!(!slots.plan(1, None, &cameras, now).is_reduced);
         assert_eq!(slots.awaited().next(), None);
         slots.plan(1, None, &cameras, now + limits::RAISE_PAUSE);
         assert_eq!(slots.awaited().next(), Some(high));

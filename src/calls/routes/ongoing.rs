@@ -3,9 +3,9 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_api::extract::{Authed, Json, Place};
+use holdfast_api::routes::conversations::channels::readable;
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
-use holdfast_core::access::{self, Seat};
 use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
@@ -104,9 +104,7 @@ pub(crate) async fn start(
     Json(body): Json<CallCreate>,
 ) -> Result<(StatusCode, axum::Json<CallEntry>), ApiError> {
     let (app, view) = (&calls.app, calls.app.node.projection());
-    Seat::find(view, &access::stream(view, channel)?.channel, (user.id(), user.role()))?
-        .read()
-        .map_err(Refusal::from)?;
+    readable(app, &user, channel)?;
     // Older rules would take the message without starting a call.
     voice_calls::require_enabled(view, user.id())?;
     if let Some(unreachable) = body.replaces {

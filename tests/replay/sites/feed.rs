@@ -28,12 +28,14 @@ fn the_feed_has_each_event_as_it_happened_until_it_expires() {
         events.extend(sites[0].ok(by(mia), message(general, 1, "first")).events);
         for step in 0..400 {
             let commands = sites[step % 2].node.step(random.step()).into_iter().take(3);
-            // The call settings send a `settings.updated` without a change, which the feed leaves out.
-            for envelope in commands.filter(|one| {
-                !matches!(one.command, Some(Command::NoteRestore(_) | Command::Feed(_) | Command::VoiceCall(_)))
-            }) {
+            for envelope in
+                commands.filter(|one| !matches!(one.command, Some(Command::NoteRestore(_) | Command::Feed(_))))
+            {
+                // The call settings send a `settings.updated` without a change, which the feed leaves out.
+                let is_call = matches!(envelope.command, Some(Command::VoiceCall(_)));
+                let is_change = |event: &Event| !(is_call && matches!(event, Event::SettingsUpdated { .. }));
                 let applied = sites[step % 2].run(envelope.actor.unwrap(), envelope.command.unwrap());
-                events.extend(applied.events.into_iter().filter(|_| step % 2 == 0));
+                events.extend(applied.events.into_iter().filter(|event| step % 2 == 0 && is_change(event)));
             }
             if step % 20 == 0 {
                 let (out, back) = (sites[0].pack(1, EVERYTHING), sites[1].pack(0, EVERYTHING));

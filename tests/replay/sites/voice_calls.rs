@@ -1,8 +1,11 @@
 //! Calls at several sites, and in a diverged tail.
 
-use holdfast::core::command::{Actor, Command};
+use holdfast::core::command::{Actor, Command, DeleteMessage, RestoreMessages, RestoredContent, RestoredMessage};
 use holdfast::core::ids::{ChannelId, UserId};
+use holdfast::core::keys::Key;
 use holdfast::core::merge;
+use holdfast::core::rows::Extras;
+use holdfast::core::view::ViewExt;
 use holdfast::core::voice_calls::commands::{Action, EndCall, MoveCall};
 use holdfast::core::voice_calls::{self, OngoingCall};
 
@@ -87,4 +90,21 @@ fn a_tail_keeps_its_own_calls_and_does_not_end_the_one_that_moved() {
     assert_eq!(active.calls().iter().map(|call| call.id).collect::<Vec<_>>(), [moved.id]);
     let record = own.record(&active.node.view).unwrap();
     assert_eq!((record.joined, record.ended), (vec![UserId(mia)], true));
+}
+
+#[test]
+fn restoring_the_message_of_a_call_does_not_start_it_again() {
+    let ([mut site, ..], mia, channel) = three(false);
+    site.admin(enable());
+    let call = site.start_call(mia, channel, 1);
+    let (seq, message) = (call.row.seq, call.message(&site.node.view).unwrap());
+    let extras = site.node.view.row::<Extras>(Key::Extras(call.channel, seq)).unwrap().map(|row| (*row).clone());
+    site.ok(by(mia), Command::DeleteMessage(DeleteMessage { channel, seq, version: message.edits + 1 }));
+    let content = Some(RestoredContent { extras, ..RestoredContent::default() });
+    let messages = vec![RestoredMessage { seq, id: message.id, body: message.body.clone(), content }];
+    let restore =
+        RestoreMessages { channel, as_of_ms: site.node.now_ms, backup: "nightly".into(), overwrite: false, messages };
+    site.ok(Actor::operator(), Command::RestoreMessages(restore));
+    assert_eq!(call.record(&site.node.view).unwrap().joined, [UserId(mia)]);
+    assert!(site.calls().is_empty());
 }

@@ -179,7 +179,10 @@ pub(crate) fn visible(app: &App, user: &Authed, id: ChannelId) -> Result<Channel
 }
 
 /// A channel or a thread whose messages one may read.
-pub(crate) fn readable(app: &App, user: &Authed, id: ChannelId) -> Result<Stream, ApiError> {
+///
+/// # Errors
+/// It does not exist, or the user may not read it.
+pub fn readable(app: &App, user: &Authed, id: ChannelId) -> Result<Stream, ApiError> {
     let view = app.node.projection();
     let stream = access::stream(view, id)?;
     Seat::find(view, &stream.channel, (user.id(), user.role()))?.read().map_err(refused)?;
