@@ -1,4 +1,4 @@
-//! The embeddings file: a header, then slots of one size with a [record](super::record) each. Only the keys are in memory.
+//! The embeddings file: a header, then slots of one size with a [record] each. Only the keys are in memory.
 //!
 //! - A removed record is overwritten with zeros, and its slot is used again.
 //! - Records are not synced. One that a crash has torn counts as a free slot, and its passage is embedded again.
