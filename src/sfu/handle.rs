@@ -98,6 +98,8 @@ pub struct Participant {
     /// What is forwarded.
     #[serde(flatten)]
     pub sending: Sending,
+    /// The media connection works.
+    pub connected: bool,
     /// The microphone is loud.
     pub speaking: bool,
     /// False for a listener.

@@ -12,6 +12,8 @@ pub(crate) const READS_PER_ROUND_MAX: usize = 1_024;
 pub(crate) const TICK: Duration = Duration::from_millis(100);
 /// A connection without a packet for so long ends. Browsers send a consent check about every 5 s (RFC 7675).
 pub(crate) const SILENCE_MAX: Duration = Duration::from_secs(15);
+/// A participant without a packet for so long is listed as not connected.
+pub(crate) const INTERRUPTION: Duration = Duration::from_secs(7);
 /// Address pairs of one connection.
 pub(crate) const PATHS_MAX: usize = 64;
 /// Timer steps of one connection in one round.

@@ -90,7 +90,14 @@ impl Peer {
     pub(crate) fn describe(&self, now: Instant) -> Option<Participant> {
         let sending = self.sending();
         let speaking = !sending.muted && self.spoke.is_some_and(|at| now < at + limits::SPEAKING_PAUSE);
-        Some(Participant { user_id: self.seat.as_ref()?.user.clone(), sending, speaking, may_send: self.may_send() })
+        let connected = self.webrtc.is_connected() && now < self.heard + limits::INTERRUPTION;
+        Some(Participant {
+            user_id: self.seat.as_ref()?.user.clone(),
+            sending,
+            connected,
+            speaking,
+            may_send: self.may_send(),
+        })
     }
 
     /// Those of these layers that it sends, as one source. A still screen sends no frames.

@@ -77,7 +77,7 @@ async fn calls_have_limits_and_end_with_their_message() {
     owner.api.delete_version(&message, 1).await.expect(200);
     assert!(calls(&mia).await.is_empty());
     mia.start_call(&hall).await;
-    owner.set_calls(json!({"enabled": false})).await;
+    assert_eq!(owner.set_calls(json!({"enabled": false})).await["calls"], 0);
     until("the call has ended", async || (record(&mia, &hall).await["ended"] == true).then_some(())).await;
     server.stop().await;
 }

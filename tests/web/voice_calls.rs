@@ -6,6 +6,11 @@ fn people_ring_talk_and_share_a_screen() {
 }
 
 #[test]
+fn interruptions_of_a_call_are_shown_to_both_sides() {
+    super::with_own_servers("voice-calls/interruptions.mjs", 0);
+}
+
+#[test]
 fn calls_cross_firewalls_nat_and_slow_lines() {
     super::with_own_servers("voice-calls/networks.mjs", 0);
 }

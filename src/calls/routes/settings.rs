@@ -68,7 +68,7 @@ fn describe(calls: &Calls, addresses: Vec<String>) -> Result<axum::Json<CallsSta
         participants,
         tcp_participants,
     };
-    let calls = OngoingCall::list(view, None)?.iter().filter(|call| call.site.is_none()).count();
+    let calls = OngoingCall::list(view, None)?.iter().filter(|call| enabled && call.site.is_none()).count();
     Ok(axum::Json(CallsStatus { version, enabled, calls_max, participants_max, allow_apps, calls, node }))
 }
 

@@ -66,7 +66,9 @@ impl<'a> Link<'a> {
     /// Checks access, extends the lease and sends the route. A node that has lost the call goes on forwarding until the lease
     /// ends, which covers the time until the participants have moved.
     async fn renew(&mut self, hosts: &Hosts) -> Result<(), End> {
-        let grant = self.credentials.check(&self.calls.app)?;
+        // The call does not wait for a participant who has lost access.
+        let grant =
+            self.credentials.check(&self.calls.app).inspect_err(|error| self.has_hung_up = error.is_refusal())?;
         let Some((call, seat)) = grant.call else { return Ok(()) };
         let route = hosts.route(&call.row);
         if route.hosting || self.joined.is_none() {

@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import { useLive } from "../store/live";
 import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
+import { joinedChannel } from "../voice-calls/load";
 import { Avatar } from "./Avatar";
 import { LogoutItem, logOut } from "./dialogs/Logout";
 import { useNames } from "./names";
@@ -15,6 +16,7 @@ import { useGo } from "./router";
 const CONSOLE_ROLES = new Set(["auditor", "admin", "owner"]);
 
 export function OwnMenu() {
+  const isInCall = joinedChannel.use() !== null;
   const { t } = useTranslation();
   const go = useGo();
   const { narrow } = useNav();
@@ -62,7 +64,12 @@ export function OwnMenu() {
             </Menu.Item>
           )}
           {CONSOLE_ROLES.has(me.role) ? (
-            <Menu.Item component="a" href="/admin" leftSection={<Icon name="shield" size={16} />}>
+            <Menu.Item
+              component="a"
+              href="/admin"
+              target={isInCall ? "_blank" : undefined}
+              leftSection={<Icon name="shield" size={16} />}
+            >
               {t("nav.console")}
             </Menu.Item>
           ) : null}

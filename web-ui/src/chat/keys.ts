@@ -34,7 +34,7 @@ export const KEYS = {
   rows: { up: "ArrowUp", down: "ArrowDown", first: "Home", last: "End" },
   list: { menu: "Shift+F10" },
   panel: { close: "Escape", pane: "F6" },
-  call: { mute: "Ctrl+Shift+M" },
+  call: { answer: "Ctrl+Shift+Y", decline: "Ctrl+Shift+D", mute: "Ctrl+Shift+M" },
   picture: { previous: "ArrowLeft", next: "ArrowRight", closer: "+ =", farther: "-", whole: "0" },
 } as const;
 

@@ -10,17 +10,18 @@ import { Icon, IconButton } from "./icons";
 import { canShareScreen } from "./media/devices";
 import type { CallSession } from "./session";
 
+export type AloneStatus = "alone" | "calling" | "declined" | "peer_lost";
+
 interface Props {
   session: CallSession;
   title: ReactNode;
-  isRinging?: boolean;
+  whileAlone?: AloneStatus;
   children?: ReactNode;
 }
 
-export function CallBar({ session, title, isRinging, children }: Props) {
+export function CallBar({ session, title, whileAlone = "alone", children }: Props) {
   const { t } = useTranslation();
-  const { status, participants, answeredMs, maySend, screen } = session.state.use();
-  const isAlone = status === "connected" && participants.length < 2;
+  const { status, isAlone, answeredMs, maySend, screen } = session.state.use();
   const wasClicked = useRef(false);
   // The bar appears where the call button was, so a double click on that would turn on the camera.
   const ignoreSecondClick = (event: MouseEvent) => {
@@ -34,7 +35,7 @@ export function CallBar({ session, title, isRinging, children }: Props) {
       <div className="vc-text">
         {title}
         <small>
-          <span role="status">{t(`calls.status.${isAlone ? (isRinging ? "calling" : "alone") : status}`)}</span>
+          <span role="status">{t(`calls.status.${isAlone && status === "connected" ? whileAlone : status}`)}</span>
           {answeredMs === null ? null : <Elapsed sinceMs={answeredMs} />}
           {maySend ? null : <span>{t("calls.listen_only")}</span>}
           {screen ? <span>{t("calls.you_share")}</span> : null}

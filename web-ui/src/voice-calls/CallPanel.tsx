@@ -1,5 +1,6 @@
 // Calls above the open conversation: those that ring, the user's own, and why the last one ended.
 import { Button, UnstyledButton } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
 import { useEffect, useLayoutEffect } from "react";
 import { useTranslation } from "react-i18next";
 import { useEntry, useNames, useTitles } from "../chat/names";
@@ -7,7 +8,7 @@ import { useGo } from "../chat/router";
 import { useLive } from "../store/live";
 import { isAmongPeople, may } from "../store/state";
 import { shared } from "../ui/shared";
-import { CallBar, CallNotices } from "./CallBar";
+import { type AloneStatus, CallBar, CallNotices } from "./CallBar";
 import { currentSession, type Ending, enterCall, lastEnding } from "./current";
 import { useProblemText } from "./format";
 import { IncomingCalls, useIsBefore } from "./IncomingCalls";
@@ -20,6 +21,8 @@ import type { CallSession } from "./session";
 
 /** How long the ordinary end of a call is announced. */
 const ENDED_MS = 5_000;
+/** One is also alone for a moment after the other has hung up, and during a failover. */
+const PEER_LOST_MS = 2_000;
 
 const isPanelShown = shared(false);
 
@@ -51,6 +54,19 @@ export function DetachedBar() {
   ) : null;
 }
 
+function useAloneStatus(session: CallSession): AloneStatus {
+  const entry = useEntry(session.channelId);
+  const call = useCallIn(session.channelId);
+  const meId = useLive((state) => state.me.id);
+  const { isAlone, answeredMs } = session.state.use();
+  const [isLeftAlone] = useDebouncedValue(answeredMs !== null && isAlone, PEER_LOST_MS);
+  const rings = useIsBefore(session.ringsUntilMs);
+  if (isLeftAlone && entry?.channel.kind === "direct") return "peer_lost";
+  if (!entry || !isAmongPeople(entry) || call?.started_by !== meId || answeredMs !== null) return "alone";
+  if (call.declined.length >= entry.channel.member_count - 1) return "declined";
+  return rings ? "calling" : "alone";
+}
+
 function OwnCall({ session }: { session: CallSession }) {
   const { t } = useTranslation();
   const go = useGo();
@@ -58,13 +74,13 @@ function OwnCall({ session }: { session: CallSession }) {
   const names = useNames();
   const entry = useEntry(session.channelId);
   const meId = useLive((state) => state.me.id);
-  const { call, status, participants, answeredMs, isExpanded } = session.state.use();
+  const { status, participants, isExpanded } = session.state.use();
   const maySend = participants.find(({ user_id }) => user_id === meId)?.may_send;
   useEffect(() => {
     if (maySend !== undefined) session.setMaySend(maySend);
   }, [session, maySend]);
-  const isCalling = call?.started_by === meId && answeredMs === null && entry !== undefined && isAmongPeople(entry);
-  const isRinging = useIsBefore(session.ringsUntilMs) && isCalling && status === "connected";
+  const whileAlone = useAloneStatus(session);
+  const isRinging = whileAlone === "calling" && status === "connected";
   useEffect(() => (isRinging ? startTone("ringback", session.channelId) : undefined), [isRinging, session]);
   const speakers = participants.filter(({ speaking }) => speaking && status === "connected");
   const title = (
@@ -74,7 +90,7 @@ function OwnCall({ session }: { session: CallSession }) {
   );
   return (
     <section className="vc-call" aria-label={t("calls.current")}>
-      <CallBar session={session} title={title} isRinging={isRinging}>
+      <CallBar session={session} title={title} whileAlone={whileAlone}>
         {speakers.length > 0 ? (
           <span className="vc-speakers">
             {t("calls.speakers", { names: speakers.map(({ user_id }) => names(user_id)).join(t("nav.and")) })}
@@ -106,11 +122,12 @@ function EndingNotice({ ending: { problem, channelId, callId } }: { ending: Endi
   const call = useCallIn(channelId);
   const isEnabled = callList.use()?.enabled;
   const isOrdinary = problem.code === "call_ended";
+  const isTransient = isOrdinary || (problem.code === "calls_disabled" && isEnabled);
   useEffect(() => {
-    if (!isOrdinary) return;
+    if (!isTransient) return;
     const timer = setTimeout(() => lastEnding.put(null), ENDED_MS);
     return () => clearTimeout(timer);
-  }, [isOrdinary]);
+  }, [isTransient]);
   const isCutOff = [SITE_UNREACHABLE, "call_unreachable", "media_blocked"].includes(problem.code);
   return (
     <div className="vc-notice" role={isOrdinary ? "status" : "alert"}>

@@ -8,6 +8,7 @@ import { useTranslation } from "react-i18next";
 import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { Avatar } from "../chat/Avatar";
+import { keyIn } from "../chat/keys";
 import { useEntry, useNames, useTitles } from "../chat/names";
 import { popupState } from "../chat/notices/popups";
 import { isQuiet } from "../chat/notices/rules";
@@ -111,6 +112,18 @@ function Ringing({ call, entry, site, text }: Props & { site: CallSite; text: st
     enterCall(entry, { call });
     go.channel(call.channel_id);
   };
+  useEffect(() => {
+    const handleKey = (event: KeyboardEvent) => {
+      const action = keyIn("call", event);
+      // One key press is for one of the calls that ring.
+      if (!action || action === "mute" || event.repeat || event.defaultPrevented) return;
+      event.preventDefault();
+      if (action === "answer") answer();
+      else decline();
+    };
+    window.addEventListener("keydown", handleKey);
+    return () => window.removeEventListener("keydown", handleKey);
+  });
   return (
     <>
       {isInCall ? <p>{t("calls.ring.leaves_current")}</p> : null}

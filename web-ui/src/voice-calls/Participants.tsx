@@ -9,11 +9,14 @@ import { Icon, IconButton } from "./icons";
 import type { Participant } from "./link/frames";
 import type { CallSession } from "./session";
 
-export function VoiceSign({ participant: { muted, speaking } }: { participant: Participant }) {
+const SIGNS = { disconnected: "alert", muted: "microphone_off", speaking: "speaking" } as const;
+
+export function VoiceSign({ participant: { connected, muted, speaking } }: { participant: Participant }) {
   const { t } = useTranslation();
-  return muted || speaking ? (
-    <span className="vc-sign" role="img" aria-label={t(muted ? "calls.muted" : "calls.speaking")}>
-      <Icon name={muted ? "microphone_off" : "speaking"} size={15} />
+  const sign = !connected ? "disconnected" : muted ? "muted" : speaking && "speaking";
+  return sign ? (
+    <span className="vc-sign" role="img" aria-label={t(`calls.${sign}`)}>
+      <Icon name={SIGNS[sign]} size={15} />
     </span>
   ) : null;
 }
@@ -33,7 +36,7 @@ export function Participants({ session, mayModerate }: { session: CallSession; m
         <Avatar id={id} name={name} size={26} />
         <span className="vc-name">{id === meId ? t("nav.you", { name }) : name}</span>
         <VoiceSign participant={participant} />
-        {hasActions && !participant.muted ? (
+        {hasActions && participant.connected && !participant.muted ? (
           <IconButton
             icon="microphone"
             look="quiet"

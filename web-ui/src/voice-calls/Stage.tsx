@@ -14,10 +14,22 @@ import type { CallSession } from "./session";
 /** On a phone, and beside a shared screen. */
 const FEW_CAMERAS = 3;
 
+const isFullScreen = (): boolean => document.fullscreenElement === document.documentElement;
+
+function leaveFullScreen(): void {
+  if (isFullScreen()) void document.exitFullscreen?.();
+}
+
+/** Uses the whole page, so that the controls, dialogs and incoming calls stay visible. */
+function toggleFullScreen(): void {
+  if (isFullScreen()) leaveFullScreen();
+  else void document.documentElement.requestFullscreen?.();
+}
+
 export function Stage({ session, mayModerate }: { session: CallSession; mayModerate: boolean }) {
   const { t } = useTranslation();
   const names = useNames();
-  const pictures = useRef<HTMLDivElement>(null);
+
   const { slots, remote, screen: isSharing } = session.state.use();
   const presenter = isSharing ? null : slots.screen;
   const cameras = useNav().narrow || presenter ? FEW_CAMERAS : CAMERA_SLOTS;
@@ -27,11 +39,10 @@ export function Stage({ session, mayModerate }: { session: CallSession; mayModer
     [session, cameras, isVisible],
   );
   useEffect(() => () => session.setView({ cameras: 0, screen: false }), [session]);
-  const toggleFullScreen = () =>
-    void (document.fullscreenElement ? document.exitFullscreen?.() : pictures.current?.requestFullscreen?.());
+  useEffect(() => leaveFullScreen, []);
   return (
     <div className="vc-stage" data-screen={presenter !== null || undefined}>
-      <div className="vc-pictures" ref={pictures}>
+      <div className="vc-pictures">
         {presenter && remote ? (
           <figure className="vc-screen">
             <Video key={presenter} track={remote.screen} />

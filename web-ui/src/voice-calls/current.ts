@@ -40,6 +40,15 @@ function setSession(session: CallSession | null): void {
 
 export const leaveCall = (): void => currentSession.get()?.hangUp();
 
+/** A browser is in one call at a time. If two tabs enter the same call, the server keeps the later one. */
+const otherTabs = typeof BroadcastChannel === "undefined" ? null : new BroadcastChannel("holdfast.call");
+otherTabs?.addEventListener("message", ({ data }) => {
+  const channelId = joinedChannel.get();
+  if (channelId === null || channelId === data) return;
+  leaveCall();
+  lastEnding.put({ problem: { code: "call_in_other_tab" }, channelId });
+});
+
 /** Starts or joins a conversation's call, and leaves any other. */
 export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void {
   const channelId = entry.channel.id;
@@ -52,6 +61,7 @@ export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void
     if (problem) lastEnding.put({ problem, channelId, callId: session.state.get().call?.id });
   });
   setSession(session);
+  otherTabs?.postMessage(channelId);
   void session.enter(options, may(entry, "write"));
 }
 
@@ -59,6 +69,8 @@ subscribeToken(() => {
   leaveCall();
   lastEnding.put(null);
 });
+
+window.addEventListener("pagehide", leaveCall);
 
 window.addEventListener("keydown", (event) => {
   const session = currentSession.get();

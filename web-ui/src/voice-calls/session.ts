@@ -27,6 +27,8 @@ export interface SessionState extends SendState {
   call: Call | null;
   status: Status;
   participants: Participant[];
+  /** Nobody else is connected. */
+  isAlone: boolean;
   slots: Slots;
   local: LocalTracks;
   remote: RemoteTracks | null;
@@ -50,6 +52,7 @@ export class CallSession {
     call: null,
     status: "connecting",
     participants: [],
+    isAlone: true,
     slots: NO_SLOTS,
     local: {},
     remote: null,
@@ -161,6 +164,7 @@ export class CallSession {
   }
 
   private join(link: Link): void {
+    link.hangsUpIfBlocked = this.unjoinedStart !== null;
     link.send({ type: "join", device: this.device, rejoin: this.hasJoined, ...this.capture.state });
     if (this.hasJoined) this.rejoinsUntilMs = performance.now() + REJOIN_MS;
     this.hasJoined = true;
@@ -204,6 +208,7 @@ export class CallSession {
       !before.participants.some((one) => one[video]);
     this.update({
       participants,
+      isAlone: participants.filter(({ connected }) => connected).length < 2,
       answeredMs: before.answeredMs ?? (participants.length > 1 ? Date.now() : null),
       isExpanded: before.isExpanded || begins("camera") || (begins("screen") && !before.screen),
     });

@@ -22,6 +22,7 @@ export interface Participant extends SendState {
   user_id: string;
   speaking: boolean;
   may_send: boolean;
+  connected: boolean;
 }
 
 /** Whose picture each video slot carries. */

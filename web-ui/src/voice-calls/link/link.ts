@@ -34,6 +34,8 @@ export class Link {
   heardMs = 0;
   media: "connecting" | "connected" | "interrupted" = "connecting";
   peer: Peer | null = null;
+  /** Otherwise the server waits for the user to come back. */
+  hangsUpIfBlocked = false;
   private socket: WebSocket | null = null;
   private readonly closed = new AbortController();
   private deadline = setTimeout(() => this.fail({ code: NETWORK_ERROR }), ANSWER_MS);
@@ -82,8 +84,11 @@ export class Link {
     if (!peer) return;
     this.node = node;
     this.addresses = addresses;
-    const giveUp = () =>
-      this.fail({ code: this.media === "connecting" ? "media_blocked" : "media_timeout", addresses });
+    const giveUp = () => {
+      const isBlocked = this.media === "connecting";
+      if (isBlocked && this.hangsUpIfBlocked) this.send({ type: "leave" });
+      this.fail({ code: isBlocked ? "media_blocked" : "media_timeout", addresses });
+    };
     clearTimeout(this.deadline);
     this.deadline = setTimeout(giveUp, CONNECT_MS);
     peer.connection.oniceconnectionstatechange = () => {

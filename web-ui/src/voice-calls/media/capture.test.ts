@@ -18,6 +18,7 @@ function withHeadset() {
     async getUserMedia({ audio }: { audio: { deviceId?: { exact: string } } }) {
       const id = audio.deviceId?.exact ?? "built-in";
       if (!plugged.has(id)) throw new DOMException("", "OverconstrainedError");
+      if (id === "busy") throw new DOMException("", "NotReadableError");
       tracks.push(newTrack(id));
       return { getTracks: () => tracks.slice(-1) };
     },
@@ -45,6 +46,16 @@ test("a muted microphone stays muted while a headset is unplugged, plugged in an
   await uses("built-in");
   expect(tracks.map(({ enabled }) => enabled)).toEqual([false, false, false, false]);
   expect(onNotice.mock.calls).toEqual([["microphone_unplugged"]]);
+});
+
+test("choosing a busy microphone keeps the previous one", async () => {
+  const { capture, plugged, tracks, onNotice, uses } = withHeadset();
+  await capture.start("microphone");
+  plugged.add("busy");
+  callSettings.change({ microphone: "busy" });
+  await expect.poll(() => onNotice.mock.calls).toEqual([["device_kept"]]);
+  await uses("headset");
+  expect([callSettings.get().microphone, tracks.length]).toEqual(["headset", 2]);
 });
 
 test("a permission that is granted after hanging up leaves no device open", async () => {

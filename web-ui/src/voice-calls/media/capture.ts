@@ -28,7 +28,7 @@ export class Capture {
     this.onChange();
   }
 
-  async start(source: Source): Promise<void> {
+  async start(source: Source, onFailure = this.onNotice): Promise<void> {
     // Phones and Firefox open only one device of a kind at a time.
     this.stop(source);
     const request = {};
@@ -41,7 +41,7 @@ export class Capture {
       this.tracks = { ...this.tracks, [source]: track };
       this.onChange();
     } catch (cause) {
-      if (this.requests.get(source) === request) this.onNotice(captureErrorCode(source, cause));
+      if (this.requests.get(source) === request) onFailure(captureErrorCode(source, cause));
     }
   }
 
@@ -79,7 +79,17 @@ export class Capture {
       const track = this.tracks[source];
       const isPluggedIn = chosen !== "" && devices.some(({ deviceId }) => deviceId === chosen);
       const isBack = track && isPluggedIn && track.getSettings().deviceId !== chosen;
-      if (isBack || (track && chosen !== before[source])) void this.start(source);
+      if (track && (isBack || chosen !== before[source])) {
+        const previous = track.getSettings().deviceId ?? "";
+        void this.start(source, () => this.returnTo(source, previous));
+      }
     }
+  }
+
+  private returnTo(source: "microphone" | "camera", deviceId: string): void {
+    this.settings = { ...this.settings, [source]: deviceId };
+    callSettings.change(this.settings);
+    this.onNotice("device_kept");
+    void this.start(source);
   }
 }
