@@ -7,7 +7,7 @@ use holdfast_api::ApiError;
 use holdfast_core::ids::{MessageId, UserId};
 use holdfast_core::voice_calls::commands::Action;
 use holdfast_services::actions::sign_in_rules;
-use holdfast_sfu::{Connection, Control, Join, Lease, Sending, Status};
+use holdfast_sfu::{Connection, Control, Join, Lease, Participant, Sending, Status};
 
 use super::access::{Credentials, Grant};
 use super::socket::{End, Notice, Request, Socket};
@@ -74,7 +74,7 @@ impl<'a> Link<'a> {
         if route.hosting || self.joined.is_none() {
             self.lease_end = Instant::now() + limits::LEASE;
         }
-        if route.hosting && self.joined.is_some() {
+        if route.hosting && is_in_use(&self.shown.participants) {
             sign_in_rules::note_activity(&self.calls.app.node, grant.caller.session());
         }
         self.media.renew(Lease { until: self.lease_end, may_send: seat.write().is_ok() });
@@ -152,6 +152,31 @@ impl Drop for Link<'_> {
             && let Some(attendance) = self.calls.attendance.lock().get_mut(&call)
         {
             attendance.depart(user, self.has_hung_up, Instant::now());
+        }
+    }
+}
+
+/// Whether a call counts as activity. A forgotten one must not keep an idle session signed in.
+fn is_in_use(participants: &[Participant]) -> bool {
+    participants.len() > 1 && participants.iter().any(|one| one.speaking || one.sending.camera || one.sending.screen)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_call_is_activity_only_with_company_and_speech_or_video() {
+        let participant = |speaking, screen| Participant {
+            user_id: "1".into(),
+            sending: Sending { muted: false, camera: false, screen },
+            connected: true,
+            speaking,
+            may_send: true,
+        };
+        assert!(!is_in_use(&[participant(true, true)]));
+        for (speaking, screen, expected) in [(false, false, false), (true, false, true), (false, true, true)] {
+            assert_eq!(is_in_use(&[participant(false, false), participant(speaking, screen)]), expected);
         }
     }
 }
