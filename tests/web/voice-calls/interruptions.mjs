@@ -44,11 +44,29 @@ step("closing the caller's tab stops the ringing", async () => {
   await li.reads(zh.calls.card.missed);
 });
 
-step("a caller whose media port is blocked stops the ringing", async (t) => {
-  t.after(branch.drop(`dport ${MEDIA_PORT}`));
+step("a caller whose media port is blocked stops the ringing, and is still muted at the next attempt", async () => {
+  const restore = branch.drop(`dport ${MEDIA_PORT}`);
   await li.press(zh.call.start);
+  await li.control("mute");
   await olivia.button(en.calls.ring.answer).waitFor();
   await endsCall(direct, () => li.page.getByRole("alert").filter({ hasText: `:${MEDIA_PORT}` }).waitFor());
+  restore();
+  await li.start();
+  await olivia.press(en.calls.ring.answer);
+  await allHear([olivia, li], [olivia]);
+  await li.control("unmute");
+  await allHear([olivia, li]);
+  await li.control("leave");
+});
+
+step("declining while the server is down reaches the caller afterwards", async () => {
+  await olivia.start();
+  await li.button(zh.calls.ring.decline).waitFor();
+  await server.kill();
+  await li.press(zh.calls.ring.decline);
+  await server.serve();
+  await olivia.reads(en.calls.card.declined);
+  await li.reads(zh.calls.card.declined);
 });
 
 step("a key answers, and the console opens beside the call", async () => {
@@ -72,6 +90,12 @@ step("full screen keeps the controls and incoming calls within reach", async () 
   await li.press(zh.calls.ring.decline);
   await li.press(stage);
   await li.page.waitForFunction(() => !document.fullscreenElement);
+});
+
+step("the bar keeps its title on a phone in landscape", async () => {
+  await li.page.setViewportSize({ width: 780, height: 340 });
+  const { width, height } = await li.page.locator(".vc-bar .vc-text").boundingBox();
+  assert.ok(width > height, `${width} by ${height} pixels`);
 });
 
 step("the other person sees that media is interrupted", async () => {

@@ -13,6 +13,7 @@ export interface Ending {
   problem: Problem;
   channelId: string;
   callId?: string | undefined;
+  wasMuted?: boolean;
 }
 
 export const currentSession = shared<CallSession | null>(null);
@@ -52,17 +53,19 @@ otherTabs?.addEventListener("message", ({ data }) => {
 /** Starts or joins a conversation's call, and leaves any other. */
 export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void {
   const channelId = entry.channel.id;
+  const ending = lastEnding.get();
+  const isRetry = ending?.channelId === channelId && ending.problem.code !== "call_ended";
   leaveCall();
   if (options.call) silence(options.call.id);
   lastEnding.put(hasWebRtc() ? null : { problem: { code: "no_webrtc" }, channelId });
   if (!hasWebRtc()) return;
-  const session: CallSession = new CallSession(channelId, (problem) => {
+  const session: CallSession = new CallSession(channelId, (problem, wasMuted) => {
     setSession(null);
-    if (problem) lastEnding.put({ problem, channelId, callId: session.state.get().call?.id });
+    if (problem) lastEnding.put({ problem, channelId, callId: session.state.get().call?.id, wasMuted });
   });
   setSession(session);
   otherTabs?.postMessage(channelId);
-  void session.enter(options, may(entry, "write"));
+  void session.enter({ ...options, isMuted: isRetry && ending.wasMuted }, may(entry, "write"));
 }
 
 subscribeToken(() => {

@@ -1,6 +1,6 @@
 // The HTTP requests of calls. Those about a call go to its site, which may not be the page's.
 import { http, unwrap } from "../api/client";
-import { ApiError, networkError, problemToError } from "../api/errors";
+import { ApiError, networkError, problemToError, toApiError } from "../api/errors";
 import { PROBE_TIMEOUT_MS } from "../api/node-probe";
 import { candidates } from "../api/nodes";
 import { getToken } from "../api/session";
@@ -10,6 +10,8 @@ import type { CallNode } from "./link/frames";
 import { type Call, type CallList, callList, fetchCalls } from "./list";
 
 export const SITE_UNREACHABLE = "call_site_unreachable";
+const DECLINE_ATTEMPTS_MAX = 30;
+const DECLINE_PAUSE_MS = 1_000;
 
 /** Where a call is hosted. Unlike `Call.site`, it stays valid when the page moves. */
 export interface CallSite {
@@ -60,7 +62,19 @@ async function requestAt({ number, addresses }: CallSite, method: string, path: 
 export const startCall = (channel_id: string, replaces?: string): Promise<Call> =>
   unwrap(http.POST("/api/v1/channels/{channel_id}/calls", { params: { path: { channel_id } }, body: { replaces } }));
 
-export async function declineCall({ channel_id, id }: Call, site: CallSite): Promise<void> {
+/** Tries again for as long as a failover takes. */
+export async function declineCall(call: Call, site: CallSite, attempt = 1): Promise<void> {
+  try {
+    await sendDecline(call, site);
+  } catch (cause) {
+    const { retryable, code } = toApiError(cause);
+    if (attempt === DECLINE_ATTEMPTS_MAX || !(retryable || code === SITE_UNREACHABLE)) throw cause;
+    await new Promise((resolve) => setTimeout(resolve, DECLINE_PAUSE_MS));
+    await declineCall(call, site, attempt + 1);
+  }
+}
+
+async function sendDecline({ channel_id, id }: Call, site: CallSite): Promise<void> {
   if (site.number !== currentSite()) return requestAt(site, "POST", `/channels/${channel_id}/calls/${id}/decline`);
   const params = { path: { channel_id, call_id: id } };
   await unwrap(http.POST("/api/v1/channels/{channel_id}/calls/{call_id}/decline", { params }));

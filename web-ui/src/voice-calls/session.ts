@@ -41,10 +41,11 @@ export interface SessionState extends SendState {
   notice: string | null;
 }
 
-/** Without either, the conversation's call is started. */
+/** Without `call`, the conversation's call is started. */
 export interface EnterOptions {
   call?: Call | undefined;
   replaces?: string | undefined;
+  isMuted?: boolean | undefined;
 }
 
 export class CallSession {
@@ -89,12 +90,13 @@ export class CallSession {
   /** `onEnd` gets no problem if the user has hung up. */
   constructor(
     readonly channelId: string,
-    private readonly onEnd: (problem?: Problem) => void,
+    private readonly onEnd: (problem: Problem | undefined, wasMuted: boolean) => void,
   ) {}
 
   /** The microphone, the offer, the socket and the request to start all proceed in parallel. */
-  async enter({ call, replaces }: EnterOptions, maySend: boolean): Promise<void> {
+  async enter({ call, replaces, isMuted }: EnterOptions, maySend: boolean): Promise<void> {
     this.update({ maySend });
+    if (isMuted) this.capture.setMuted(true);
     if (maySend) void this.capture.start("microphone");
     try {
       const starting = call ? Promise.resolve(call) : startCall(this.channelId, replaces);
@@ -264,6 +266,6 @@ export class CallSession {
       .catch(() => undefined);
     this.capture.close();
     this.playback.close();
-    this.onEnd(problem);
+    this.onEnd(problem, this.capture.isMuted);
   }
 }

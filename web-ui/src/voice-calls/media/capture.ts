@@ -5,7 +5,8 @@ import { callSettings, captureErrorCode, listDevices, openTrack, watchDevices } 
 
 export class Capture {
   tracks: LocalTracks = {};
-  private isMuted = false;
+  /** The user's choice, with or without a microphone. */
+  isMuted = false;
   /** The latest request for each source. A track that arrives for another one is stopped. */
   private readonly requests = new Map<Source, object>();
   private settings = callSettings.get();
