@@ -24,7 +24,7 @@ SEARCH_WORD = "lantern"
 
 
 class Unavailable(Exception):
-    """The old version lacks the operation, or the new one answers `upgrade_pending` before it is accepted."""
+    """The old version lacks the operation, or the new one refuses it until the update is accepted."""
 
 
 # For operations that the rest of a feature does not depend on.
@@ -33,7 +33,7 @@ if_available = suppress(Unavailable)
 
 @dataclass
 class Phase:
-    kind: str  # old, held or accepted
+    kind: str  # old, held, partly accepted (at one site of two) or accepted
     node: Container
     contract: Contract
     succeeded: Counter[str] = field(default_factory=Counter)
@@ -66,6 +66,8 @@ class User:
         if b'"upgrade_pending"' in response.content and method != "GET":
             phase.pending[name] += 1
             raise (Unavailable if phase.kind == "held" else Failure)(shown)
+        if b'site_too_old"' in response.content and phase.kind == "partly accepted":
+            raise Unavailable(shown)
         if not response.ok:
             raise Failure(shown)
         phase.succeeded[name] += 1

@@ -103,11 +103,12 @@ class Trial:
         self.use("old")
         self.step("upgrade again", self.shape.upgrade, old.contract)
         self.step("accept", self.shape.accept, held.contract)
-        if unused := unused_operations(self.use("accepted")):
-            fail(f"no feature in tests/rollback/features has used {', '.join(unused)}")
         if isinstance(self.shape, Sites):
+            self.use("partly accepted")
             self.step("roll back the second site", self.shape.roll_back_second, old.contract)
             self.step("upgrade and accept the second site", self.shape.finish_second, old.contract)
+        if unused := unused_operations(self.use("accepted")):
+            fail(f"no feature in tests/rollback/features has used {', '.join(unused)}")
         self.back_up("now", "verify", "drill")
 
 

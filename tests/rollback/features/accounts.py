@@ -137,4 +137,29 @@ def duties(team: Team) -> Steps:
     team.owner.put(f"admin/duties/holders/{user.id}", duty=None)
 
 
-FEATURES = [duties, users, sessions, invitations, two_factor, two_factor_policy, profiles, statuses, phones, imports]
+def separation(team: Team) -> Steps:
+    with if_available:
+        team.owner.put("admin/duties/separation", on=False)
+    change = {"method": "PUT", "path": "/admin/duties/separation", "body": {"on": False}}
+    request = team.owner.post("admin/duties/requests", **change, reason=team.text())["id"]
+    yield
+    team.owner.delete(f"admin/approvals/{request}")
+
+
+def mlps_preset(team: Team) -> Steps:
+    """Undoes the preset in the same step, because it locks out the owners who have no second factor."""
+    team.ann.post("me/activity")
+    owner = team.add_user()
+    _enrol(owner)
+    team.owner.patch(f"users/{owner.id}", role="owner")
+    with if_available:
+        owner.post("admin/mlps/preset")
+        owner.post("me/activity")
+        owner.put("admin/second-factor", roles=[])
+        owner.put("admin/sign-in", owner.get("admin/sign-in")["version"])
+    yield
+    team.owner.patch(f"users/{owner.id}", role="member")
+
+
+FEATURES = [users, sessions, invitations, two_factor, two_factor_policy, profiles, statuses, phones, imports]
+FEATURES += [duties, separation, mlps_preset]

@@ -1,8 +1,10 @@
-"""Retention policies and legal holds."""
+"""Retention policies, legal holds, and requests for e-discovery and erasure."""
 
 from __future__ import annotations
 
-from client import Steps, Team
+from client import SEARCH_WORD, Steps, Team
+
+AGE_RECIPIENT = "age1ahlhc35za9s420e7zky42ymr27d9dkp3rt8e58pqn6lwh6za8ytqmsrw0j"
 
 
 def retention(team: Team) -> Steps:
@@ -23,4 +25,18 @@ def holds(team: Team) -> Steps:
     admin.delete(f"admin/approvals/{request}")
 
 
-FEATURES = [retention, holds]
+def discovery(team: Team) -> Steps:
+    scope = {"words": [SEARCH_WORD], "user_ids": [], "channel_ids": [team.lobby], "from_ms": 1, "until_ms": 2}
+    request = team.owner.post("admin/discovery", recipient=AGE_RECIPIENT, reason=team.text(), **scope)["id"]
+    yield
+    team.owner.delete(f"admin/approvals/{request}")
+
+
+def erasure(team: Team) -> Steps:
+    user = team.add_user()
+    request = team.owner.post("admin/erasures", user_id=user.id, delete_messages=team.flag(), reason=team.text())["id"]
+    yield
+    team.owner.delete(f"admin/approvals/{request}")
+
+
+FEATURES = [retention, holds, discovery, erasure]
