@@ -103,7 +103,8 @@ class Lab:
         told = {"disk": "/dev/vda", "role": "new", "network": "dhcp", "language": "en", "root_password": self.hash} | more
         vm = self.start(name, firmware, link, *answers(self.folder, name, **told), *devices)
         if vm.console.expect("installed; starting from the disk|installation failed", PATIENCE)[0].startswith("installation"):
-            raise RuntimeError(f"the installation failed; see {self.folder}/{name}.log")
+            vm.close()
+            raise RuntimeError(f"the installation failed; see {self.folder}/{name}.console.log")
         step(f"{name}: installed")
         return vm
 
