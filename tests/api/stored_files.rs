@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::support::backup::back_up_on;
-use crate::support::files::{lose, read, send_file, send_uploads, stored_at, upload};
+use crate::support::files::{copy_to_every_node, lose, read, send_file, send_uploads, stored_at, upload};
 use crate::support::people::client_id;
 use crate::support::{Command, Options, Server, SmallDisk, until};
 
@@ -163,6 +163,10 @@ async fn signing_in_and_deleting_cure_a_full_disk() {
         send_file(&owner, &channel, "a", &vec![1; 20 << 20]).await,
         send_file(&owner, &channel, "b", &vec![2; 20 << 20]).await,
     ];
+    // A node with a full disk drops the copies outside its share by itself.
+    for film in &films {
+        copy_to_every_node(&server, film).await;
+    }
 
     let member = owner.invite("member", &[]).await;
     let filler = disk.leave(60);

@@ -163,12 +163,17 @@ pub(crate) fn stored_at(data: &std::path::Path, message: &Value) -> std::path::P
     data.join("blobs").join(&id[..2]).join(&id[2..4]).join(id)
 }
 
-/// Deletes the first file of a message from the disks of all of a server's nodes.
-pub(crate) async fn lose(server: &Server, message: &Value) {
+/// Has all of a server's nodes hold the first file of a message, and returns its paths.
+pub(crate) async fn copy_to_every_node(server: &Server, message: &Value) -> Vec<std::path::PathBuf> {
     if server.is_follower() {
         server.command(&["cluster", "copies", "all"]).run().await.expect(0);
     }
     let paths: Vec<_> = server.nodes().map(|node| stored_at(node.data(), message)).collect();
     until("every node has the file", async || paths.iter().all(|path| path.exists()).then_some(())).await;
-    paths.iter().for_each(|path| std::fs::remove_file(path).unwrap());
+    paths
+}
+
+/// Deletes the first file of a message from the disks of all of a server's nodes.
+pub(crate) async fn lose(server: &Server, message: &Value) {
+    copy_to_every_node(server, message).await.iter().for_each(|path| std::fs::remove_file(path).unwrap());
 }
