@@ -60,7 +60,9 @@ def backups(team: Team) -> Steps:
     team.ann.delete(message["path"])
     yield
     path, wanted = "admin/restore/messages", {"channel_id": team.lobby, "message_ids": [message["id"]]}
-    team.owner.post(path, target="usb", as_of_ms=backup["until_ms"], **wanted)
+    # As in the console: after a scrub, the log cannot vouch for the backup.
+    signer = team.owner.get("admin/backups")["signer"]
+    team.owner.post(path, target="usb", as_of_ms=backup["until_ms"], signer=signer, **wanted)
     until("the restore has ended", lambda: require(team.owner.get(path).get("ended_ms"), "it runs"))
     if team.ann.get(message["path"])["body"] != message["body"]:
         raise Failure(f"the message was not restored: {team.owner.get(path)}")
