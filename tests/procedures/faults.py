@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import threading
 import time
-import traceback
 from contextlib import contextmanager
 from random import Random
 from typing import Iterator, Sequence
 
 import oracle
 from machine import Machine
-from report import count, fail, trace
+from report import count, fail_with_traceback, trace
 from world import World
 
 # Long enough for an election, and for a failover without a witness.
@@ -98,8 +97,8 @@ def interrupted(world: World, *joining: Machine, leaving: Sequence[Machine] = ()
                 fault(world, random, machines)
             for machine in slow:
                 machine.link.throttle(False)
-        except Exception:
-            fail(f"a fault could not be injected: {traceback.format_exc()}")
+        except Exception as error:
+            fail_with_traceback("a fault could not be injected", error)
 
     if slow:
         count("fault", "slow-network")

@@ -9,7 +9,6 @@ import re
 import sys
 import threading
 import time
-import traceback
 import uuid
 from contextlib import contextmanager, suppress
 from random import Random
@@ -17,7 +16,7 @@ from typing import Any, Callable, Iterator
 
 from machine import Machine, Response
 from model import File, Key, Model, Write
-from report import NotYet, counts, fail, require, trace, until
+from report import NotYet, counts, fail_with_traceback, require, trace, until
 
 PASSWORD = "seven quiet harbours"
 OWNER = "mara"
@@ -83,8 +82,8 @@ class Load:
                 time.sleep(PAUSE_SECONDS)
                 with suppress(NotYet):
                     self.write_one(self.nodes)
-        except Exception:
-            fail(f"the load stopped: {traceback.format_exc()}")
+        except Exception as error:
+            fail_with_traceback("the load stopped", error)
 
     def write(self, count: int, nodes: list[Machine] | None = None) -> None:
         """Returns when `count` more writes are acknowledged."""

@@ -36,6 +36,8 @@ def is_permitted(node: Machine, path: str, token: str, refusal: int) -> bool:
 def read_channel(load: Load, node: Machine, channel: Any, view: View) -> None:
     name = channel["name"]
     view.values[Key("channel", name)] = "exists"
+    # If its creation was not answered, this is the only source of its ID.
+    load.ids.setdefault(name, channel["id"])
     if is_permitted(node, f"channels/{channel['id']}/messages?limit=1", load.tokens[READER], 404):
         view.values[Key("member", READER, name)] = "exists"
     for message in load.messages(node, channel["id"]):

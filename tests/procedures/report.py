@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+import traceback
 from collections import Counter
 from typing import Callable, TypeVar
 
@@ -38,6 +39,12 @@ def fail(text: str) -> None:
     """Fails the seed, but lets it continue."""
     failures.append(text)
     trace(f"FAILURE {text}")
+
+
+def fail_with_traceback(what: str, error: Exception) -> None:
+    """The error and its place come first, because the summary shows only the start of a failure."""
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    fail(f"{what}: {error!r} at {frame.filename}:{frame.lineno}\n{traceback.format_exc()}")
 
 
 def require(condition: object, reason: str) -> None:

@@ -6,7 +6,6 @@ import itertools
 import json
 import os
 import sys
-import traceback
 from contextlib import suppress
 from pathlib import Path
 from random import Random
@@ -15,7 +14,7 @@ import network
 import oracle
 import retention
 from catalogue import PROCEDURES, draw
-from report import Failure, NotYet, count, counts, fail, failures
+from report import Failure, NotYet, count, counts, fail, fail_with_traceback, failures
 from world import World
 
 # Lines of the servers' logs that show whether the scaled-down limits took effect.
@@ -61,8 +60,8 @@ def main() -> None:
     except (Failure, NotYet) as failure:
         fail(str(failure))
         diagnose(world)
-    except Exception:
-        fail(f"the test failed: {traceback.format_exc()}")
+    except Exception as error:
+        fail_with_traceback("the test failed", error)
     for machine in world.machines:
         machine.stop(kill=True)
         log = machine.log.read_text(errors="replace") if machine.log.exists() else ""
