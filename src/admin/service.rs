@@ -49,7 +49,7 @@ pub fn routers(state: &AdminState, web: &WebClient) -> Routers {
     let chat = chat.merge(holdfast_api::routes::undescribed()).with_state(app.clone());
     let admin = Router::new().nest("/api/v1", routes::router::<false>().into()).merge(undescribed(web));
     let assistants = Router::new().nest("/api/v1", holdfast_assistants::routes::router(state.assistants.clone()));
-    let calls = Router::new().nest("/api/v1", holdfast_calls::routes::router(state.calls.clone()));
+    let calls = holdfast_calls::routes::router(state.calls.clone());
     let shared = chat.merge(admin).merge(assistants).merge(calls).method_not_allowed_fallback(method_not_allowed);
 
     let (serve, client_app) = (web.serve, app.clone());

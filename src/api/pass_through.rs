@@ -4,6 +4,7 @@
 //! The tunnel between them speaks HTTP/2. Each request is a `CONNECT` stream with the client's address, on which the other node serves
 //! HTTP/1.1 as on any connection. So everything works as it does there: uploads, upgrades, limits and the audit log.
 
+use std::collections::HashMap;
 use std::io;
 use std::ops::ControlFlow;
 use std::pin::Pin;
@@ -20,6 +21,7 @@ use hyper::client::conn::{http1, http2};
 use hyper::rt::{Read, ReadBufCursor, Write};
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
@@ -197,13 +199,29 @@ async fn open(app: &App, member: Member) -> Result<Sender, Failure> {
     Ok(sender)
 }
 
-/// Passes one request to a node that serves, through a tunnel of its own.
-///
-/// # Errors
-/// That node does not answer.
-pub async fn relay(app: &App, member: Member, request: Request) -> Result<Response, Failure> {
-    let (parts, body) = request.into_parts();
-    exchange(connect(open(app, member).await?, &parts).await?, &parts, body).await
+/// The tunnels for requests that name another node. All requests for a node share one: a node accepts few links from each peer, and
+/// replication needs them.
+#[derive(Default)]
+pub struct Relays(Mutex<HashMap<Member, Arc<tokio::sync::Mutex<Option<Sender>>>>>);
+
+impl Relays {
+    /// Passes a request to a node that serves. Its route must not be nested, which would remove the start of its path.
+    ///
+    /// # Errors
+    /// That node does not answer.
+    pub async fn pass(&self, app: &App, member: Member, request: Request) -> Result<Response, Failure> {
+        let (parts, body) = request.into_parts();
+        exchange(connect(self.tunnel(app, member).await?, &parts).await?, &parts, body).await
+    }
+
+    async fn tunnel(&self, app: &App, member: Member) -> Result<Sender, Failure> {
+        let slot = self.0.lock().entry(member).or_default().clone();
+        let mut tunnel = timeout(SILENCE_MAX, slot.lock()).await?;
+        match tunnel.clone().filter(|sender| !sender.is_closed()) {
+            Some(sender) => Ok(sender),
+            None => Ok(tunnel.insert(open(app, member).await?).clone()),
+        }
+    }
 }
 
 /// Opens a stream for one client's request.

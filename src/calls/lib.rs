@@ -14,6 +14,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use holdfast_api::App;
+use holdfast_api::pass_through::Relays;
 use holdfast_base::config::Config;
 use holdfast_core::ids::{MessageId, UserId};
 use parking_lot::Mutex;
@@ -34,6 +35,8 @@ pub struct CallsParts {
     attendance: Mutex<HashMap<MessageId, attendance::Attendance>>,
     /// The signalling connections that each user may still open.
     links: Mutex<HashMap<UserId, Arc<Semaphore>>>,
+    /// Carry the signalling of clients that cannot reach a node themselves.
+    relays: Relays,
     /// Wakes every signalling connection to check its access and send its route.
     pulse: watch::Sender<Arc<hosts::Hosts>>,
 }
@@ -48,6 +51,7 @@ impl Calls {
             addresses: addresses::Addresses::new(listen, config.media_addresses(listen.port())),
             attendance: Mutex::default(),
             links: Mutex::default(),
+            relays: Relays::default(),
             pulse: watch::Sender::default(),
             app,
         }))

@@ -1,12 +1,22 @@
-//! Which node of a cluster hosts a call.
+//! Which node of a cluster hosts a call, and how clients reach it.
 
 use std::net::UdpSocket;
 
-use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant};
+use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant, Signalling};
+use holdfast::limits::PEER_LINKS_PER_MEMBER_MAX;
 use serde_json::json;
 
 use crate::support::raft::Cluster;
-use crate::support::until;
+use crate::support::{until, within};
+
+async fn hears(listener: &Participant, speaker: &Participant) {
+    speaker.speak(true);
+    until("speech arrives", async || {
+        assert_eq!((speaker.error(), listener.error()), (None, None));
+        (listener.heard(speaker) > 0).then_some(())
+    })
+    .await;
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_without_its_media_port_leaves_calls_to_another() {
@@ -27,10 +37,34 @@ async fn a_node_without_its_media_port_leaves_calls_to_another() {
             network: Network::Open,
         })
     });
-    speaker.speak(true);
-    until("speech arrives", async || {
-        assert_eq!((speaker.error(), listener.error()), (None, None));
-        (listener.heard(&speaker) > 0).then_some(())
-    })
-    .await;
+    hears(&listener, &speaker).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn clients_that_reach_one_node_each_are_relayed_to_the_host() {
+    let cluster = Cluster::start(3).await;
+    let (owner, member) = (&cluster.owner, cluster.owner.invite("member", &[]).await);
+    let channel = owner.channel("private", &[&member]).await;
+    owner.set_calls(json!({})).await;
+    let call = owner.start_call(&channel).await;
+    let [speaker, listener] = [(owner, &cluster.nodes[0]), (&member, &cluster.nodes[1])].map(|(person, entry)| {
+        Participant::join(JoinOptions {
+            url: entry.url(),
+            token: person.token().to_owned(),
+            channel_id: channel.clone(),
+            call_id: call.clone(),
+            nodes: (1..=3).map(|node| CallNode { node, url: entry.url() }).collect(),
+            network: Network::Open,
+        })
+    });
+    hears(&listener, &speaker).await;
+
+    // More sockets than a node accepts links from one peer.
+    let (entry, mut sockets) = (cluster.nodes[0].endpoint(), Vec::new());
+    for _ in 0..2 * PEER_LINKS_PER_MEMBER_MAX {
+        sockets.push(Signalling::connect(&entry, "/api/v1/calls/ws?node=3", None).await.unwrap());
+    }
+    let last = sockets.last_mut().unwrap();
+    last.send("{").await;
+    assert_eq!(within("the refusal", last.receive()).await.unwrap()["code"], "invalid_body");
 }

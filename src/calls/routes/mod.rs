@@ -9,12 +9,13 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{Calls, signalling};
 
-/// The routes below `/api/v1`.
+/// The routes, with their whole paths. The WebSocket is not nested, so that it keeps its path when it is relayed.
 pub fn router<S>(calls: Calls) -> Router<S> {
-    Router::from(all::<false>()).route("/calls/ws", axum::routing::get(signalling::upgrade)).with_state(calls)
+    let socket = Router::new().route("/api/v1/calls/ws", axum::routing::get(signalling::upgrade));
+    socket.nest("/api/v1", all::<false>().into()).with_state(calls)
 }
 
-/// Their description, without the WebSocket.
+/// Their description below `/api/v1`, without the WebSocket.
 #[must_use]
 pub fn openapi() -> utoipa::openapi::OpenApi {
     all::<true>().into_openapi()

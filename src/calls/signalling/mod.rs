@@ -13,7 +13,7 @@ use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use holdfast_api::extract::{CameBy, Params};
-use holdfast_api::pass_through::{self, Tunnelled};
+use holdfast_api::pass_through::Tunnelled;
 use holdfast_api::routes::instance::ws::handshake;
 use holdfast_api::{ApiError, ClientAddress, ThroughProxy, cors};
 use holdfast_base::address::WebAddress;
@@ -84,7 +84,7 @@ pub(crate) async fn upgrade(
         if is_tunnelled || !app.group.peers().contains(&other) {
             return Err(ApiError::not_found());
         }
-        return Box::pin(pass_through::relay(app, other, request)).await.map_err(|_| not_active());
+        return Box::pin(calls.relays.pass(app, other, request)).await.map_err(|_| not_active());
     }
     let arrival = Arrival {
         address,

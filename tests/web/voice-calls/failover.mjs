@@ -3,7 +3,7 @@ import { allHear, newServer, openOffice, setUp, step } from "./callers.mjs";
 import assert from "node:assert/strict";
 import { stopAll, until } from "../machines.mjs";
 
-const office = await openOffice();
+const [office, branch] = [await openOffice(), await openOffice()];
 let nodes;
 let people;
 
@@ -11,7 +11,7 @@ let people;
 async function startCall(entries) {
   const { olivia, marc, li, everyone, channel } = people;
   nodes[0].command("calls", "enable");
-  await Promise.all(everyone.map((one, index) => one.open(office, entries[index % entries.length], channel)));
+  await Promise.all(everyone.map((one, index) => one.open(one === li ? branch : office, entries[index % entries.length], channel)));
   await olivia.start();
   for (const one of [marc, li]) await one.join();
   await allHear(everyone);
@@ -59,11 +59,12 @@ step("a pair without a witness", async (t) => {
   stopAll();
 });
 
-step("a cluster", async (t) => {
+step("a cluster, of which Li reaches only one node over HTTPS", async (t) => {
   nodes = ["one", "two", "three"].map(newServer);
   await nodes[0].serve();
   people = await setUp(nodes[0]);
   await nodes[0].formCluster(nodes.slice(1));
+  for (const { host } of nodes.slice(0, 2)) branch.drop(`ipproto tcp to ${host}`);
   await startCall(nodes);
   const killed = await survive(t, "kill -9", (host) => host.kill());
   await killed.serve();
