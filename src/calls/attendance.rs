@@ -33,6 +33,11 @@ impl Attendance {
         self.hosted = None;
     }
 
+    /// Whether the user may have been in the call until a connection or its host was lost.
+    pub(crate) fn awaits(&self, user: UserId) -> bool {
+        self.awaited.iter().any(|(other, _)| *other == user)
+    }
+
     pub(crate) fn arrive(&mut self, user: UserId) {
         self.present.push(user);
         self.awaited.retain(|(other, _)| *other != user);

@@ -172,6 +172,21 @@ async fn a_non_member_and_one_too_many_are_refused() {
 }
 
 #[tokio::test]
+async fn participants_return_after_a_restart_although_the_limit_was_lowered() {
+    let mut room = Room::start(3).await;
+    let (first, second, third) = (room.join(&room.owner), room.join(&room.members[0]), room.join(&room.members[1]));
+    tokio::join!(hear_each_other(&first, &second), hear_each_other(&first, &third));
+    room.owner.set_calls(json!({"participants_max": 2})).await;
+    room.server.kill9();
+    room.server.start_again().await;
+    until("all have joined again", async || [&first, &second, &third].iter().all(|one| one.joins() > 1).then_some(()))
+        .await;
+    tokio::join!(hear_each_other(&first, &second), hear_each_other(&first, &third));
+    assert_eq!(closing_code(&room.join(&room.members[2])).await, "call_full");
+    room.server.stop().await;
+}
+
+#[tokio::test]
 async fn malformed_input_ends_only_its_own_connection() {
     let mut room = Room::start(1).await;
     let (first, second) = (room.join(&room.owner), room.join_over(&room.members[0], Network::UdpBlocked));

@@ -21,6 +21,11 @@ fn calls_continue_when_their_host_fails() {
 }
 
 #[test]
+fn a_call_of_the_losing_side_continues_after_a_split() {
+    super::with_own_servers("voice-calls/split.mjs", 0);
+}
+
+#[test]
 fn calls_span_sites_and_survive_the_loss_of_one() {
     super::with_own_servers("voice-calls/sites.mjs", 0);
 }

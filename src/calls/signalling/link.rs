@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use holdfast_api::ApiError;
 use holdfast_core::ids::{MessageId, UserId};
+use holdfast_core::limits::CALL_PARTICIPANTS_MAX;
 use holdfast_core::voice_calls::commands::Action;
 use holdfast_services::actions::sign_in_rules;
 use holdfast_sfu::{Connection, Control, Join, Lease, Participant, Sending, Status};
@@ -129,15 +130,18 @@ impl<'a> Link<'a> {
             return Err(not_active());
         }
         let (user, joined) = (caller.user(), call.record(app.node.projection())?.joined);
-        let join = Join { room: call.id.0, user: user.to_string().into(), device, rejoin, participants_max, sending };
-        self.media.join(join).await.map_err(media_error)?;
         let is_first = !joined.contains(&user);
-        {
+        let is_returning = {
             let mut all = self.calls.attendance.lock();
             let attendance = all.entry(call.id).or_default();
             attendance.host(|| joined, Instant::now());
-            attendance.arrive(user);
-        }
+            rejoin && attendance.awaits(user)
+        };
+        // A participant keeps their place, also if the limit was lowered or someone else has joined meanwhile.
+        let participants_max = if is_returning { CALL_PARTICIPANTS_MAX } else { participants_max };
+        let join = Join { room: call.id.0, user: user.to_string().into(), device, rejoin, participants_max, sending };
+        self.media.join(join).await.map_err(media_error)?;
+        self.calls.attendance.lock().entry(call.id).or_default().arrive(user);
         self.joined = Some((call.id, user));
         if is_first {
             app.act(caller, Action::Join(()).on(call.channel, call.id)).await?;

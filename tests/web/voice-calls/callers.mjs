@@ -34,11 +34,18 @@ export const step = steps(async (t) => {
     t.diagnostic(`${page.url()}: ${JSON.stringify(await page.locator("body").innerText())}`);
 });
 
-export function newServer(name) {
-  const { HOLDFAST_PROGRAM: program, HOLDFAST_SCRATCH: scratch } = process.env;
+export const newServer = (name) => newMachine(name, addAddress(), process.env.HOLDFAST_PROGRAM);
+
+/** A server with a firewall of its own. */
+export async function newRemoteServer(name) {
+  const { address, wrap, drop } = await addOffice();
+  return Object.assign(newMachine(name, address, wrap(process.env.HOLDFAST_PROGRAM)), { drop });
+}
+
+function newMachine(name, host, program) {
   const ports = [0, 1, 2].map((offset) => nextPort + offset);
   nextPort += 10;
-  return new SiteMachine({ name, program, folder: `${scratch}/${name}`, host: addAddress(), ports });
+  return new SiteMachine({ name, program, folder: `${process.env.HOLDFAST_SCRATCH}/${name}`, host, ports });
 }
 
 export async function openOffice() {

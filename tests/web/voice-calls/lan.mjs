@@ -1,5 +1,5 @@
 // A closed network without a default route. Importing this runs the script again in a network namespace of its own, where the servers
-// are. Each office is another namespace, with a browser. They all end with their processes.
+// are. Each office is another namespace, with a browser or a server. They all end with their processes.
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -20,7 +20,8 @@ const run = (lines) => execFileSync("sh", ["-ec", lines]);
 run(`ip link set lo up
   ip link add servers type veth peer name unused
   ip link set servers addrgenmode none up
-  ip link set unused addrgenmode none up`);
+  ip link set unused addrgenmode none up
+  echo 1 >/proc/sys/net/ipv4/ip_forward`);
 
 let addressCount = 0;
 let officeCount = 0;
@@ -56,6 +57,7 @@ export async function addOffice() {
     return () => run(`${enter} ip rule delete ${rule}`);
   };
   return {
+    address: `${subnet}.2`,
     /** A script that runs the program in this office. */
     wrap(program) {
       const script = `${process.env.HOLDFAST_SCRATCH}/${device}`;

@@ -3,6 +3,7 @@ import {
   DEAD_MS,
   Failover,
   GUIDED_MS,
+  MERGE_MS_MAX,
   RECONNECT_MS_MAX,
   type RoutedLink,
   SEARCH_PAUSE_MS,
@@ -153,6 +154,24 @@ test("a refusal by the spare is retried, and one by the host ends the call", () 
   vi.advanceTimersByTime(RECONNECT_MS_MAX);
   expect(log).toEqual(["end removed_from_call"]);
   expect(open()).toEqual([]);
+});
+
+test("a call that a new host lacks is awaited for the time of a merge", () => {
+  const merged = connected();
+  merged.host.events.onLost({ code: "network" });
+  merged.spare.events.onLost({ code: "call_ended" });
+  vi.advanceTimersByTime(GUIDED_MS + SEARCH_PAUSE_MS);
+  merged.newest(2).says(2, { host: 2, generation: 2 });
+  expect(merged.log).toEqual(["reconnecting", "join 2", "connected"]);
+  merged.newest(2).events.onLost({ code: "call_ended" });
+  expect(merged.log.at(-1)).toBe("end call_ended");
+
+  const { host, spare, log, newest } = connected();
+  host.events.onLost({ code: "network" });
+  spare.events.onLost({ code: "call_ended" });
+  vi.advanceTimersByTime(MERGE_MS_MAX);
+  newest(2).events.onLost({ code: "call_ended" });
+  expect(log).toEqual(["reconnecting", "end call_ended"]);
 });
 
 test("blocked media ends a new call at once, and a running one only after trying", () => {

@@ -19,6 +19,8 @@ export const GUIDED_MS = 5_000;
 /** How long the page tries to connect, and to reconnect. */
 export const CONNECT_MS_MAX = 20_000;
 export const RECONNECT_MS_MAX = 60_000;
+/** A call that started on the losing side of a split is missing at the new host until the merge has brought it there. */
+export const MERGE_MS_MAX = 10_000;
 
 const TEMPORARY = new Set([...GO_ELSEWHERE, NETWORK_ERROR, "busy", "media_timeout", "rate_limited", "internal"]);
 /** These refuse a new participant at once. During a call they may pass, for example while a node starts. */
@@ -55,6 +57,8 @@ export class Failover<L extends RoutedLink> {
   private movedMs = 0;
   private steppedMs = performance.now();
   private lastProblem: Problem | null = null;
+  /** When a node first said, during this search, that the call has ended. */
+  private missingSinceMs: number | null = null;
   private isStopped = false;
   private readonly ticker = setInterval(() => this.step(), TICK_MS);
 
@@ -158,15 +162,22 @@ export class Failover<L extends RoutedLink> {
   }
 
   private handleLoss(link: L, problem: Problem, host: CallNode | undefined): void {
-    const isDecisive = link === this.joined || ![...this.links].some((other) => other !== link && other.route);
+    const wasJoined = link === this.joined;
+    const isDecisive = wasJoined || ![...this.links].some((other) => other !== link && other.route);
     this.drop(link);
     if (!TEMPORARY.has(problem.code)) {
       this.lastProblem = problem;
-      const mayPass = this.status !== "connecting" && TEMPORARY_IN_CALL.has(problem.code);
-      if (isDecisive && !mayPass) this.end(problem);
+      if (isDecisive && !this.mayPass(problem, wasJoined)) this.end(problem);
     }
     if (host && !this.host()) this.dialNode(host);
     this.step();
+  }
+
+  private mayPass({ code }: Problem, wasJoined: boolean): boolean {
+    if (this.status === "connecting") return false;
+    if (code !== "call_ended" || wasJoined) return TEMPORARY_IN_CALL.has(code);
+    this.missingSinceMs ??= performance.now();
+    return performance.now() - this.missingSinceMs < MERGE_MS_MAX;
   }
 
   private report(isConnected: boolean): void {
@@ -176,6 +187,7 @@ export class Failover<L extends RoutedLink> {
       this.status = status;
       this.statusSinceMs = performance.now();
       this.lastProblem = null;
+      this.missingSinceMs = null;
       if (isConnected) this.attempts.clear();
       this.options.onStatus(status);
     } else if (!isConnected && performance.now() - this.statusSinceMs > limitMs) {
