@@ -77,9 +77,7 @@ impl Report {
             ),
             None => Check::ok(
                 NAME,
-                format!(
-                    "listening on {listen}; firewalls must allow UDP and TCP port {port}, as port 443 carries no calls"
-                ),
+                format!("listening on {listen}; firewalls must allow port {port} for UDP and TCP, not only HTTPS"),
             ),
         });
     }
