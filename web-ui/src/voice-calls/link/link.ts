@@ -5,7 +5,7 @@ import type { CallFrame, CallNode, ClientFrame, Hello, Problem, Route, ServerFra
 import type { Peer, PeerPool } from "./peer";
 import { openSocket, type Target } from "./socket";
 
-/** Media that has not connected so long after the answer is blocked. */
+/** Media that has not connected so long after the answer was applied is blocked. */
 const CONNECT_MS = 8_000;
 /** A link that gets no answer for so long is given up. */
 const ANSWER_MS = 10_000;
@@ -90,7 +90,10 @@ export class Link {
       this.fail({ code: isBlocked ? "media_blocked" : "media_timeout", addresses });
     };
     clearTimeout(this.deadline);
-    this.deadline = setTimeout(giveUp, CONNECT_MS);
+    // A busy computer takes seconds to apply the answer, which says nothing about the firewall.
+    const awaitMedia = () => {
+      if (this.media === "connecting" && !this.closed.signal.aborted) this.deadline = setTimeout(giveUp, CONNECT_MS);
+    };
     peer.connection.oniceconnectionstatechange = () => {
       const state = peer.connection.iceConnectionState;
       if (state === "failed" || state === "closed") return giveUp();
@@ -100,7 +103,7 @@ export class Link {
       } else if (this.media === "connected") this.media = "interrupted";
       this.options.onChange();
     };
-    peer.accept(this.options.editAnswer?.(sdp) ?? sdp).catch(() => this.fail({ code: "invalid_offer" }));
+    peer.accept(this.options.editAnswer?.(sdp) ?? sdp).then(awaitMedia, () => this.fail({ code: "invalid_offer" }));
   }
 
   private fail(problem: Problem, host?: CallNode): void {
