@@ -14,7 +14,8 @@ import type { CallSession } from "./session";
 /** On a phone, and beside a shared screen. */
 const FEW_CAMERAS = 3;
 
-const isFullScreen = (): boolean => document.fullscreenElement === document.documentElement;
+const isFullScreen = (): boolean =>
+  "fullscreenElement" in document && document.fullscreenElement === document.documentElement;
 
 function leaveFullScreen(): void {
   if (isFullScreen()) void document.exitFullscreen?.();
