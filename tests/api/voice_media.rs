@@ -1,6 +1,6 @@
 //! The media of calls, with WebRTC clients instead of browsers: who hears whom, and what ends it.
 
-use holdfast::bench::calls::{JoinOptions, Network, Participant, Signalling};
+use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant, Signalling};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UdpSocket};
@@ -36,12 +36,13 @@ impl Room {
 
     /// Joins and speaks.
     fn join_over(&self, person: &Person, network: Network) -> Participant {
+        let nodes = (1..).zip(self.server.nodes()).map(|(node, server)| CallNode { node, url: server.url() });
         let participant = Participant::join(JoinOptions {
             url: self.server.url(),
             token: person.token().to_owned(),
             channel_id: self.channel.clone(),
             call_id: self.call.clone(),
-            nodes: Vec::new(),
+            nodes: if self.server.is_follower() { nodes.collect() } else { Vec::new() },
             network,
         });
         participant.speak(true);
