@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_core::ids::UserId;
 
-use crate::limits::{EMPTY_MAX, RINGING};
+use crate::limits::{EMPTY_MAX, PLACE_KEPT, RINGING};
 
 #[derive(Default)]
 pub(crate) struct Attendance {
@@ -33,9 +33,9 @@ impl Attendance {
         self.hosted = None;
     }
 
-    /// Whether the user may have been in the call until a connection or its host was lost.
-    pub(crate) fn awaits(&self, user: UserId) -> bool {
-        self.awaited.iter().any(|(other, _)| *other == user)
+    /// Whether the user may have been in the call until a connection or its host was lost, and can still be reconnecting.
+    pub(crate) fn awaits(&self, user: UserId, now: Instant) -> bool {
+        self.awaited.iter().any(|(other, since)| *other == user && now < *since + PLACE_KEPT)
     }
 
     pub(crate) fn arrive(&mut self, user: UserId) {
@@ -89,6 +89,18 @@ mod tests {
         assert!(attendance.is_over(true, now) && !attendance.is_over(false, now + RINGING));
         attendance.depart(UserId(2), true, now);
         assert!(attendance.is_over(false, now));
+    }
+
+    #[test]
+    fn a_place_is_kept_for_a_while_and_not_after_a_hang_up() {
+        let now = Instant::now();
+        let mut attendance = call(&[1, 2, 3], &[2, 3], now);
+        attendance.depart(UserId(2), true, now);
+        attendance.depart(UserId(3), false, now + PLACE_KEPT / 2);
+        let awaited = |at| [1, 2, 3, 4].map(|user| attendance.awaits(UserId(user), at));
+        assert_eq!(awaited(now + PLACE_KEPT / 2), [true, false, true, false]);
+        assert_eq!(awaited(now + PLACE_KEPT), [false, false, true, false]);
+        assert_eq!(awaited(now + PLACE_KEPT * 2), [false; 4]);
     }
 
     #[test]

@@ -6,6 +6,8 @@ use std::time::Duration;
 pub(crate) const RINGING: Duration = Duration::from_secs(45);
 /// How long an empty call waits for participants who have not hung up.
 pub(crate) const EMPTY_MAX: Duration = Duration::from_secs(30);
+/// How long a participant who was cut off keeps a place in a full call. A page tries to reconnect for as long.
+pub(crate) const PLACE_KEPT: Duration = Duration::from_secs(60);
 /// The length of a test call at most.
 pub(crate) const TEST_CALL_MAX: Duration = Duration::from_secs(60);
 

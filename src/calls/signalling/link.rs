@@ -132,10 +132,10 @@ impl<'a> Link<'a> {
         let (user, joined) = (caller.user(), call.record(app.node.projection())?.joined);
         let is_first = !joined.contains(&user);
         let is_returning = {
-            let mut all = self.calls.attendance.lock();
+            let (mut all, now) = (self.calls.attendance.lock(), Instant::now());
             let attendance = all.entry(call.id).or_default();
-            attendance.host(|| joined, Instant::now());
-            rejoin && attendance.awaits(user)
+            attendance.host(|| joined, now);
+            rejoin && attendance.awaits(user, now)
         };
         // A participant keeps their place, also if the limit was lowered or someone else has joined meanwhile.
         let participants_max = if is_returning { CALL_PARTICIPANTS_MAX } else { participants_max };
