@@ -230,7 +230,6 @@ impl Group {
         let status = cluster.status();
         let known_index = status.nodes.iter().map(|node| node.applied_index).max().unwrap_or(0);
         let lacks = |content: &Content| !self.context.blobs.has(&BlobHash(content.hash), content.bytes);
-        let files_missing = contents::filter(self.node.projection(), lacks).map_err(DeskError::failed)?.len() as u64;
         let survivor = Survivor {
             number: self.member(),
             can_vote: !cluster.is_refused() && !status.awaits_lost_records,
@@ -238,9 +237,10 @@ impl Group {
             peers: self.peers(),
             end: self.node.log().last_position(),
             known_index,
-            files_missing: Some(files_missing),
         };
-        survivor.assess(&self.context.place, &self.context.contacts)
+        survivor.assess(&self.context.place, &self.context.contacts, || {
+            Ok(Some(contents::filter(self.node.projection(), lacks).map_err(DeskError::failed)?.len() as u64))
+        })
     }
 
     /// Makes this node the only voter. The process restarts for it.

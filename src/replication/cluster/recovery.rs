@@ -53,13 +53,23 @@ pub(super) struct Survivor {
     pub(super) end: LogPosition,
     /// The highest index that it has seen another node apply.
     pub(super) known_index: u64,
-    pub(super) files_missing: Option<u64>,
 }
 
 impl Survivor {
     /// Asks the other nodes, and decides. Blocks for some seconds if one is silent.
-    pub(super) fn assess(&self, place: &Place, contacts: &Contacts) -> Result<RecoveryReport, DeskError> {
-        let Some(survey) = Survey::open(&place.data.join("pair"), contacts)? else { return self.decide(&[]) };
+    /// `count_missing_files` reads every file's row, so it is called only if a recovery is allowed.
+    pub(super) fn assess(
+        &self,
+        place: &Place,
+        contacts: &Contacts,
+        count_missing_files: impl FnOnce() -> Result<Option<u64>, DeskError>,
+    ) -> Result<RecoveryReport, DeskError> {
+        let (known_index, newer_node) = self.decide(&Self::ask_peers(place, contacts)?)?;
+        Ok(self.report(known_index, newer_node, count_missing_files()?))
+    }
+
+    fn ask_peers(place: &Place, contacts: &Contacts) -> Result<Vec<(Member, Response)>, DeskError> {
+        let Some(survey) = Survey::open(&place.data.join("pair"), contacts)? else { return Ok(Vec::new()) };
         let ask = || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             let responses = runtime.block_on(survey.ask(STATUS_PATH));
@@ -69,10 +79,11 @@ impl Survivor {
         };
         // The caller's thread may belong to another runtime.
         let asked = std::thread::scope(|scope| scope.spawn(ask).join());
-        self.decide(&asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map_err(DeskError::failed)?)
+        asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map_err(DeskError::failed)
     }
 
-    fn decide(&self, responses: &[(Member, Response)]) -> Result<RecoveryReport, DeskError> {
+    /// Refuses, or returns the highest index that any node is known to have applied, and the node with a newer log.
+    fn decide(&self, responses: &[(Member, Response)]) -> Result<(u64, Option<Member>), DeskError> {
         let needless = |text: String| Err(DeskError::new("cluster_has_majority", text));
         if self.peers.is_empty() {
             return needless("this node is the only one of its cluster: there is nothing to recover".to_owned());
@@ -101,7 +112,7 @@ impl Survivor {
             return Err(DeskError::new("cluster_node_not_ready", text));
         }
         let applied = statuses.iter().flat_map(|(_, status)| &status.nodes).map(|node| node.applied_index);
-        Ok(self.report(applied.fold(self.known_index, u64::max), newer.map(|(node, _)| node)))
+        Ok((applied.fold(self.known_index, u64::max), newer.map(|(node, _)| node)))
     }
 
     /// Whether the voters that respond are a majority, with this node. A `newer` log knows better who votes.
@@ -121,7 +132,7 @@ impl Survivor {
         statuses.iter().any(|(_, status)| status.has_majority()) || !voters.is_empty() && voters.iter().all(is_majority)
     }
 
-    fn report(&self, known_index: u64, newer_node: Option<Member>) -> RecoveryReport {
+    fn report(&self, known_index: u64, newer_node: Option<Member>, files_missing: Option<u64>) -> RecoveryReport {
         let (last_term, last_index) = (Epoch(self.end.epoch).number(), self.end.index);
         let (last_record_ms, records_known_lost) = (self.end.hlc.unix_ms(), known_index.saturating_sub(last_index));
         let time = jiff::Timestamp::from_second((last_record_ms / 1_000) as i64).unwrap_or_default();
@@ -133,7 +144,7 @@ impl Survivor {
         if records_known_lost > 0 {
             text += &format!("; at least {records_known_lost} such records exist");
         }
-        text += &match self.files_missing {
+        text += &match files_missing {
             Some(0) => String::new(),
             Some(count) => {
                 format!("; {count} files are not on this node, and must come from a backup or a node that joins again")
@@ -146,7 +157,6 @@ impl Survivor {
                 ". If other nodes remain, recover on the one with the highest term, then the highest record.".to_owned()
             }
         };
-        let (files_missing, removed) = (self.files_missing, self.peers.clone());
         RecoveryReport {
             last_term,
             last_index,
@@ -154,7 +164,7 @@ impl Survivor {
             newer_node,
             records_known_lost,
             files_missing,
-            removed,
+            removed: self.peers.clone(),
             text,
         }
     }
@@ -190,7 +200,7 @@ pub fn recovery_report(place: &Place) -> Result<RecoveryReport, DeskError> {
         end: oplog::read_last_position(&place.data.join("log")).map_err(DeskError::failed)?,
         ..Survivor::default()
     };
-    survivor.assess(place, &Contacts::open(&dir))
+    survivor.assess(place, &Contacts::open(&dir), || Ok(None))
 }
 
 /// Has the next start of this stopped node make it the only voter.
@@ -259,7 +269,7 @@ mod tests {
 
     #[test]
     fn logs_are_compared_by_term_first() {
-        let newer = |last| survivor().decide(&[response(4, "read_only", last)]).unwrap().newer_node;
+        let newer = |last| survivor().decide(&[response(4, "read_only", last)]).unwrap().1;
         assert_eq!([(2, 90), (1, 101), (1, 100), (0, 500)].map(newer), [Some(4), Some(4), None, None]);
     }
 }

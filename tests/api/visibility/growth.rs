@@ -124,9 +124,7 @@ async fn no_request_reads_more_rows_with_twice_the_history() {
             world.measure_writes(costs).await;
         }
     }
-    let [mut small, mut large] = costs;
-    // In a cluster, its answer is the number of all files that this node lacks.
-    large.remove("/admin/cluster/recovery").unwrap();
+    let [mut small, large] = costs;
     // The first finds fewer of its 100 files in an index's last page. The second checks all files, up to 10,000.
     for (route, rows) in [("/admin/files", 100), ("/admin/pair/promotion", THREADS)] {
         *small.get_mut(route).unwrap() += rows as u64;
