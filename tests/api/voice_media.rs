@@ -1,15 +1,13 @@
 //! The media of calls, with WebRTC clients instead of browsers: who hears whom, and what ends it.
 
-use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant, Signalling};
+use holdfast::bench::calls::{CallNode, Network, Participant, Signalling};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UdpSocket};
 
 use crate::support::server::free_port;
+use crate::support::voice_calls::{PACKETS, hears};
 use crate::support::{Options, Person, Server, Site, until, within};
-
-/// Half a second of speech.
-const PACKETS: u64 = 25;
 
 /// A call that the owner has started in a private channel.
 struct Room {
@@ -37,31 +35,13 @@ impl Room {
     /// Joins and speaks.
     fn join_over(&self, person: &Person, network: Network) -> Participant {
         let nodes = (1..).zip(self.server.nodes()).map(|(node, server)| CallNode { node, url: server.url() });
-        let participant = Participant::join(JoinOptions {
-            url: self.server.url(),
-            token: person.token().to_owned(),
-            channel_id: self.channel.clone(),
-            call_id: self.call.clone(),
-            nodes: if self.server.is_follower() { nodes.collect() } else { Vec::new() },
-            network,
-        });
-        participant.speak(true);
-        participant
+        let nodes = if self.server.is_follower() { nodes.collect() } else { Vec::new() };
+        person.join_call(&self.server, (&self.channel, &self.call), nodes, network)
     }
 
     fn join(&self, person: &Person) -> Participant {
         self.join_over(person, Network::Open)
     }
-}
-
-/// Waits until `listener` has heard more of `speaker`.
-async fn hears(listener: &Participant, speaker: &Participant) {
-    let wanted = listener.heard(speaker) + PACKETS;
-    until("speech arrives", async || {
-        assert_eq!((listener.error(), speaker.error()), (None, None));
-        (listener.heard(speaker) >= wanted).then_some(())
-    })
-    .await;
 }
 
 async fn hear_each_other(one: &Participant, other: &Participant) {

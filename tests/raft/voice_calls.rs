@@ -2,21 +2,13 @@
 
 use std::net::UdpSocket;
 
-use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant, Signalling};
+use holdfast::bench::calls::{CallNode, Network, Signalling};
 use holdfast::limits::PEER_LINKS_PER_MEMBER_MAX;
 use serde_json::json;
 
 use crate::support::raft::Cluster;
-use crate::support::{until, within};
-
-async fn hears(listener: &Participant, speaker: &Participant) {
-    speaker.speak(true);
-    until("speech arrives", async || {
-        assert_eq!((speaker.error(), listener.error()), (None, None));
-        (listener.heard(speaker) > 0).then_some(())
-    })
-    .await;
-}
+use crate::support::voice_calls::hears;
+use crate::support::within;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_without_its_media_port_leaves_calls_to_another() {
@@ -28,14 +20,8 @@ async fn a_node_without_its_media_port_leaves_calls_to_another() {
     assert_eq!(owner.set_calls(json!({})).await["node"]["open"], false);
     let call = owner.start_call(&channel).await;
     let [speaker, listener] = [owner, &member].map(|person| {
-        Participant::join(JoinOptions {
-            url: entry.url(),
-            token: person.token().to_owned(),
-            channel_id: channel.clone(),
-            call_id: call.clone(),
-            nodes: (2..).zip(&cluster.nodes[1..]).map(|(node, server)| CallNode { node, url: server.url() }).collect(),
-            network: Network::Open,
-        })
+        let nodes = (2..).zip(&cluster.nodes[1..]).map(|(node, server)| CallNode { node, url: server.url() }).collect();
+        person.join_call(entry, (&channel, &call), nodes, Network::Open)
     });
     hears(&listener, &speaker).await;
 }
@@ -48,14 +34,8 @@ async fn clients_that_reach_one_node_each_are_relayed_to_the_host() {
     owner.set_calls(json!({})).await;
     let call = owner.start_call(&channel).await;
     let [speaker, listener] = [(owner, &cluster.nodes[0]), (&member, &cluster.nodes[1])].map(|(person, entry)| {
-        Participant::join(JoinOptions {
-            url: entry.url(),
-            token: person.token().to_owned(),
-            channel_id: channel.clone(),
-            call_id: call.clone(),
-            nodes: (1..=3).map(|node| CallNode { node, url: entry.url() }).collect(),
-            network: Network::Open,
-        })
+        let nodes = (1..=3).map(|node| CallNode { node, url: entry.url() }).collect();
+        person.join_call(entry, (&channel, &call), nodes, Network::Open)
     });
     hears(&listener, &speaker).await;
 

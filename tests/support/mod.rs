@@ -35,7 +35,7 @@ pub(crate) mod sites;
 pub(crate) mod small_disk;
 pub(crate) mod totp;
 pub(crate) mod user_groups;
-mod voice_calls;
+pub(crate) mod voice_calls;
 pub(crate) mod wait;
 pub(crate) mod ws;
 

@@ -1,8 +1,22 @@
-//! Calls, without their media.
+//! Calls and their participants.
 
+use holdfast::bench::calls::{CallNode, JoinOptions, Network, Participant};
 use serde_json::{Value, json};
 
-use super::{Call, Person};
+use super::{Call, Person, Server, until};
+
+/// Half a second of speech.
+pub(crate) const PACKETS: u64 = 25;
+
+/// Waits until `listener` has heard more of `speaker`.
+pub(crate) async fn hears(listener: &Participant, speaker: &Participant) {
+    let wanted = listener.heard(speaker) + PACKETS;
+    until("speech arrives", async || {
+        assert_eq!((listener.error(), speaker.error()), (None, None));
+        (listener.heard(speaker) >= wanted).then_some(())
+    })
+    .await;
+}
 
 impl Person {
     /// Turns calls on, with these settings in place of the defaults.
@@ -19,5 +33,25 @@ impl Person {
             .as_str()
             .unwrap()
             .to_owned()
+    }
+
+    /// Joins a call through `entry`, and speaks.
+    pub(crate) fn join_call(
+        &self,
+        entry: &Server,
+        (channel, call): (&str, &str),
+        nodes: Vec<CallNode>,
+        network: Network,
+    ) -> Participant {
+        let participant = Participant::join(JoinOptions {
+            url: entry.url(),
+            token: self.token().to_owned(),
+            channel_id: channel.to_owned(),
+            call_id: call.to_owned(),
+            nodes,
+            network,
+        });
+        participant.speak(true);
+        participant
     }
 }
