@@ -10,6 +10,8 @@ use crate::support::sites::Site;
 use crate::support::{Person, files};
 
 const GIB: usize = 1 << 30;
+/// How long the file may take on any carrier.
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Both messages, and when they were sent.
 type Sent = ([serde_json::Value; 2], Instant);
@@ -31,7 +33,7 @@ async fn send(owner: &Person, channel: &str, bytes: usize) -> Sent {
 async fn arrive(from: &Site, to: &Site, (owner, channel): (&Person, &str), ([longest, large], started): Sent) {
     let [original, copy] = [from, to].map(|site| files::stored_at(site.server.data(), &large));
     while !copy.exists() {
-        assert!(started.elapsed() < Duration::from_secs(600), "the file does not arrive: {:?}", to.status().await);
+        assert!(started.elapsed() < TIMEOUT, "the file does not arrive: {:?}", to.status().await);
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     println!(
@@ -73,7 +75,9 @@ async fn direct() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stick() {
     a_gibibyte_passes(async |one, other| {
-        [one.carry_to(other).await, other.carry_to(one).await, one.carry_to(other).await]
+        for (from, to) in [(one, other), (other, one), (one, other)] {
+            from.carry_within(to, TIMEOUT).await;
+        }
     })
     .await;
 }

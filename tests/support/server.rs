@@ -399,6 +399,7 @@ pub(crate) struct Command {
     input: String,
     env: Vec<(String, String)>,
     launcher: Vec<String>,
+    timeout: Duration,
 }
 
 /// What a command of the program did.
@@ -416,7 +417,7 @@ impl Command {
     /// A command without a data directory.
     pub(crate) fn new(arguments: &[&str]) -> Self {
         let arguments = arguments.iter().map(|argument| (*argument).to_owned()).collect();
-        Self { arguments, input: String::new(), env: Vec::new(), launcher: Vec::new() }
+        Self { arguments, input: String::new(), env: Vec::new(), launcher: Vec::new(), timeout: PATIENCE }
     }
 
     /// One more argument.
@@ -434,6 +435,12 @@ impl Command {
     /// What it reads from stdin.
     pub(crate) fn input(mut self, text: &str) -> Self {
         text.clone_into(&mut self.input);
+        self
+    }
+
+    /// How long it may run.
+    pub(crate) const fn timeout(mut self, timeout: Duration) -> Self {
+        self.timeout = timeout;
         self
     }
 
@@ -455,7 +462,7 @@ impl Command {
             .stderr(File::create(&files[2]).unwrap())
             .spawn()
             .unwrap();
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + self.timeout;
         let status = loop {
             if let Some(status) = child.try_wait().unwrap() {
                 break status;
@@ -463,7 +470,7 @@ impl Command {
             if Instant::now() > deadline {
                 let _ = child.kill();
                 let _ = child.wait();
-                panic!("holdfast {} did not end in {PATIENCE:?}", self.arguments.join(" "));
+                panic!("holdfast {} did not end in {:?}", self.arguments.join(" "), self.timeout);
             }
             std::thread::sleep(Duration::from_millis(5));
         };

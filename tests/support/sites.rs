@@ -1,13 +1,14 @@
 //! Sites as real processes, managed through the command line.
 
 use std::path::Path;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
 use crate::support::pair::admin_get;
 use crate::support::people::{PASSWORD, Person, client_id, log_in};
 use crate::support::server::{Finished, Options, Server, free_port};
-use crate::support::wait::until;
+use crate::support::wait::{PATIENCE, until};
 use crate::support::ws::Ws;
 
 pub(crate) struct Site {
@@ -144,9 +145,15 @@ impl Site {
 
     /// Carries an export to another site by hand.
     pub(crate) async fn carry_to(&self, other: &Self) -> Value {
+        self.carry_within(other, PATIENCE).await
+    }
+
+    /// The same, with `timeout` for the export and again for the import.
+    pub(crate) async fn carry_within(&self, other: &Self, timeout: Duration) -> Value {
         let stick = tempfile::tempdir().unwrap();
-        self.ok(&["export", other.name, text(stick.path())]).await;
-        other.ok(&["import", text(stick.path())]).await
+        let folder = text(stick.path());
+        self.server.command(&["site", "export", other.name, folder, "--json"]).timeout(timeout).run().await.json();
+        other.server.command(&["site", "import", folder, "--json"]).timeout(timeout).run().await.json()
     }
 }
 
