@@ -135,6 +135,8 @@ def pair(lab: Lab) -> None:
         machines.append(lab.install("two", "bios", tap("two"), address=f"{BRIDGE}12/24", hostname="two", **more))
         end = time.monotonic() + PATIENCE
         while not (state := first.ask("GET", "/api/v1/admin/status")["pair"])["protected"]:
+            if "the invitation was valid until" in machines[1].console.text:
+                raise TimeoutError("the invitation expired while the second machine was installed: this computer is too busy")
             if time.monotonic() > end:
                 raise TimeoutError(f"no pair: {state['summary']}")
             time.sleep(2)
