@@ -13,11 +13,15 @@ export function useServer(url, setupLink) {
 
 export const http = await request.newContext({ ignoreHTTPSErrors: true });
 
+/** An upload waits for its thumbnail, which is made at a low priority and may take 120 seconds on a busy machine. */
+const UPLOAD_TIMEOUT_MS = 150_000;
+
 /** A request to the API, and whatever is answered. */
 export const send = (token, method, path, data, headers = {}) =>
   http.fetch(`${URL_BASE}/api/v1${path}`, {
     method,
     data,
+    timeout: path.startsWith("/files/uploads/") ? UPLOAD_TIMEOUT_MS : undefined,
     headers: { ...(token ? { authorization: `Bearer ${token}` } : {}), ...headers },
   });
 
