@@ -74,5 +74,5 @@ mod user_groups;
 mod visibility;
 mod voice_media;
 pub(crate) mod webhooks;
-mod websocket;
+pub(crate) mod websocket;
 mod welcome;

@@ -319,36 +319,6 @@ async fn who_missed_more_than_fits_the_queue_is_told_to_fetch() {
 }
 
 #[tokio::test]
-async fn too_many_unanswered_requests_are_refused_as_busy() {
-    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
-    let channel = owner.channel("private", &[]).await;
-    let mut ws = Ws::connect(&owner.api).await;
-    // The process is held still while the requests pile up, so that it meets them all at once.
-    server.pause();
-    let mut ids = Vec::new();
-    for number in 0..200 {
-        ids.push(ws.request(send_op(&channel, &number.to_string())).await);
-    }
-    server.resume();
-    let (mut sent, mut busy) = (0, 0);
-    for id in &ids {
-        let answer = ws.answer(id).await;
-        match answer["error"]["code"].as_str() {
-            None => sent += 1,
-            Some("busy") => {
-                assert!(answer["error"]["retry_after_seconds"].as_u64().is_some_and(|s| s >= 1), "{answer}");
-                busy += 1;
-            }
-            Some(_) => panic!("{answer}"),
-        }
-    }
-    assert!(sent >= 64 && busy > 0, "{sent} sent, {busy} busy");
-    assert_eq!(owner.history(&channel).await.len(), sent, "what was refused is not there");
-    ws.ask(send_op(&channel, "and on it goes")).await;
-    server.stop().await;
-}
-
-#[tokio::test]
 async fn who_is_in_hundreds_of_channels_hears_of_each() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let member = owner.invite("member", &[]).await;

@@ -1,9 +1,10 @@
-//! The active is stopped in its tracks, somebody else takes over, and it wakes up believing that nothing has happened.
+//! One node of a pair is paused. A paused active node is replaced, and wakes up believing that nothing has happened.
 
 use std::time::{Duration, Instant};
 
 use serde_json::json;
 
+use crate::api::websocket::send_op;
 use crate::cluster::failover::{load_on, settle};
 use crate::support::load::Sent;
 use crate::support::people::client_id;
@@ -32,6 +33,29 @@ async fn without_a_witness_what_a_woken_active_acknowledges_is_merged() {
     book.check_anywhere(&pair.person(1, &pair.owner), &pair.channel).await;
     pair.equal_logs().await;
     book.check_anywhere(&pair.person(0, &pair.owner), &pair.channel).await;
+    pair.finish().await;
+}
+
+/// The paused standby holds back every commit. A single server can answer as fast as it reads, and never reach the limit.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn too_many_unanswered_requests_are_refused_as_busy() {
+    let pair = Pair::start(PairOptions::alone()).await;
+    let mut ws = Ws::connect(&pair.owner.api).await;
+    pair.nodes[1].pause();
+    let mut accepted = Vec::new();
+    for number in 0..64 {
+        accepted.push(ws.request(send_op(&pair.channel, &number.to_string())).await);
+    }
+    let error = ws.refused(send_op(&pair.channel, "over the limit"), "busy").await;
+    pair.nodes[1].resume();
+    assert!(error["retry_after_seconds"].as_u64().is_some_and(|seconds| seconds >= 1), "{error}");
+
+    for id in &accepted {
+        let answer = ws.answer(id).await;
+        assert!(answer["ok"].is_object(), "{answer}");
+    }
+    assert_eq!(pair.owner.history(&pair.channel).await.len(), 64, "the refused message is not stored");
+    ws.ask(send_op(&pair.channel, "below the limit again")).await;
     pair.finish().await;
 }
 
