@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::support::pair::admin_get;
 use crate::support::people::{PASSWORD, Person, client_id, log_in};
-use crate::support::server::{Finished, Options, Server, free_port};
+use crate::support::server::{Command, Finished, Options, Server, free_port};
 use crate::support::wait::{PATIENCE, until};
 use crate::support::ws::Ws;
 
@@ -48,8 +48,12 @@ impl Site {
         (site, owner, channel)
     }
 
+    fn command(&self, arguments: &[&str]) -> Command {
+        self.server.command(&[&["site"], arguments].concat())
+    }
+
     pub(crate) async fn run(&self, arguments: &[&str]) -> Finished {
-        self.server.command(&[&["site"], arguments].concat()).run().await
+        self.command(arguments).run().await
     }
 
     pub(crate) async fn ok(&self, arguments: &[&str]) -> Value {
@@ -152,8 +156,8 @@ impl Site {
     pub(crate) async fn carry_within(&self, other: &Self, timeout: Duration) -> Value {
         let stick = tempfile::tempdir().unwrap();
         let folder = text(stick.path());
-        self.server.command(&["site", "export", other.name, folder, "--json"]).timeout(timeout).run().await.json();
-        other.server.command(&["site", "import", folder, "--json"]).timeout(timeout).run().await.json()
+        self.command(&["export", other.name, folder, "--json"]).timeout(timeout).run().await.json();
+        other.command(&["import", folder, "--json"]).timeout(timeout).run().await.json()
     }
 }
 
