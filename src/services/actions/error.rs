@@ -289,7 +289,9 @@ impl From<Refusal> for ApiError {
         error.0.retry_after_seconds = refusal.wait_seconds;
         if let Some((max, unit)) = refusal.limit {
             error.0.limit = Some(max);
-            error.0.detail = format!("{} The limit is {max} {unit}.", refusal.code.title());
+            // Units are plural.
+            let amount = if max == 1 { max.to_string() } else { format!("{max} {unit}") };
+            error.0.detail = format!("{} The limit is {amount}.", refusal.code.title());
         }
         error.0.current = refusal.current.and_then(|current| {
             let json = match *current {
