@@ -4,6 +4,8 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use axum::http::StatusCode;
+use holdfast_api::ApiError;
 use holdfast_sfu::Sfu;
 use parking_lot::Mutex;
 use tokio::net::{TcpListener, TcpStream};
@@ -88,6 +90,11 @@ impl MediaPort {
         self.sfu()?.accept_tcp(stream, permit);
         None
     }
+}
+
+/// The refusal of a node whose port is not open.
+pub(crate) fn unavailable() -> ApiError {
+    ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "media_unavailable", "The server cannot open its media port.")
 }
 
 async fn accept(listener: TcpListener, sfu: Sfu) {

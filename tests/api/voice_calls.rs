@@ -55,6 +55,9 @@ async fn a_call_rings_by_the_notification_rule_until_it_is_declined() {
         who.api.post(&format!("/channels/{direct}/calls/{call}/decline"), json!({})).await.expect(204);
         assert_eq!(record(&mia, direct).await, json!({"joined": [], "declined": declined, "ended": true}));
     }
+    owner.api.patch(&format!("/users/{}", mia.id), 1, json!({"disabled": true})).await.expect(200);
+    owner.api.post(&format!("/channels/{direct}/calls"), json!({})).await.refused(403, "user_disabled");
+    assert_eq!(owner.history(direct).await.len(), 2);
     server.stop().await;
 }
 
@@ -68,10 +71,13 @@ async fn calls_have_limits_and_end_with_their_message() {
     let call = owner.start_call(&news).await;
     let full = mia.api.post(&format!("/channels/{hall}/calls"), json!({})).await.expect(409);
     assert_eq!((&full["code"], &full["limit"]), (&json!("too_many_calls"), &json!(1)));
+    assert!(full["detail"].as_str().unwrap().ends_with(" The limit is 1."), "{full}");
     let by_message =
         json!({"client_id": client_id(), "body": "x", "data": {"holdfast.call": record(&mia, &news).await}});
     mia.api.post(&format!("/channels/{hall}/messages"), by_message).await.refused(409, "too_many_calls");
     mia.api.delete(&format!("/channels/{news}/calls/{call}/participants/{}", owner.id)).await.refused(403, "forbidden");
+    owner.api.delete(&format!("/channels/{news}/calls/{call}/participants/{}", mia.id)).await.expect(204);
+    assert_eq!([calls(&mia).await[0]["removed"].take(), calls(&owner).await[0]["removed"].take()], [true, false]);
     let message = format!("/channels/{news}/messages/1");
     owner.api.patch(&message, 1, json!({"body": "hidden behind the card"})).await.refused(403, "forbidden");
     owner.api.delete_version(&message, 1).await.expect(200);
@@ -91,8 +97,12 @@ async fn the_media_port_is_open_only_while_calls_are_on() {
     assert_eq!(owner.set_calls(json!({})).await["node"]["open"], false);
     until("the alarm is raised", async || owner.finding("calls_port").await).await;
     assert!(owner.api.get("/admin/doctor").await.text().contains(&format!("the media port {listen} cannot be opened")));
+    let channel = owner.channel("private", &[]).await;
+    owner.api.post(&format!("/channels/{channel}/calls"), json!({})).await.refused(503, "media_unavailable");
+    assert!(owner.history(&channel).await.is_empty());
     drop(taken);
     until("the port opens", async || (node().await["open"] == true).then_some(())).await;
+    owner.start_call(&channel).await;
     assert!(UdpSocket::bind(&listen).is_err());
     owner.set_calls(json!({"enabled": false})).await;
     until("the port closes", async || UdpSocket::bind(&listen).ok()).await;

@@ -9,8 +9,9 @@ use holdfast_base::clock::now_ms;
 use holdfast_core::ids::{ChannelId, MessageId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::{Refusal, RefusalCode};
+use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::sites::{profile, takeover};
-use holdfast_core::view::View as _;
+use holdfast_core::view::{View as _, ViewExt as _};
 use holdfast_core::voice_calls::commands::Action;
 use holdfast_core::voice_calls::{self, OngoingCall, VoiceCall};
 use holdfast_services::notifications::pages;
@@ -18,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::hosts::{CallNode, Hosts};
-use crate::{Calls, limits};
+use crate::{Calls, limits, port};
 
 /// A call as one user sees it.
 #[derive(Serialize, ToSchema)]
@@ -28,6 +29,8 @@ pub(crate) struct CallEntry {
     call: VoiceCall,
     /// How much longer it rings for the user, in milliseconds.
     ring_ms: u64,
+    /// The user was removed from the call and cannot rejoin it. Only the call's own site reports this.
+    removed: bool,
     /// The name of its site; null: this one.
     #[schema(required = true)]
     site_name: Option<String>,
@@ -71,6 +74,7 @@ fn describe(app: &App, user: UserId, ongoing: &OngoingCall) -> Result<CallEntry,
         && pages::alerts(view, &app.hub, user, (call.channel_id, call.seq))?;
     Ok(CallEntry {
         ring_ms: if rings { left_ms } else { 0 },
+        removed: ongoing.row.removed.contains(&user.0),
         site_name: call.site.map(|site| takeover::info(view, site)).transpose()?.map(|info| info.name),
         site_addresses: call.site.map(|site| profile::of(view, site)).transpose()?.unwrap_or_default().addresses,
         call,
@@ -92,6 +96,25 @@ pub(crate) async fn list(State(calls): State<Calls>, user: Authed) -> Result<axu
     Ok(axum::Json(CallList { enabled, participants_max: voice_calls::settings(view)?.participants_max, nodes, items }))
 }
 
+/// Refuses a call that could not be answered, before it rings and leaves a message.
+fn require_answerable(calls: &Calls, channel: &rows::Channel) -> Result<(), ApiError> {
+    let node = &calls.app.node;
+    if channel.kind() == ChannelKind::Direct {
+        for user in &channel.direct {
+            if node.projection().row::<rows::User>(Key::User(UserId(*user)))?.is_some_and(|row| row.disabled) {
+                return Err(Refusal::from(RefusalCode::UserDisabled).into());
+            }
+        }
+    }
+    // Calls may have been turned on since the last pulse.
+    calls.update_port();
+    let hosts = Hosts::of(&calls.app);
+    if node.serves() && calls.port.failure().is_some() && hosts.substitute(hosts.own).is_none() {
+        return Err(port::unavailable());
+    }
+    Ok(())
+}
+
 /// Starts a call, unless the conversation has one. Participants join it on the WebSocket `/calls/ws`.
 #[utoipa::path(post, path = "/channels/{channel_id}/calls", tag = "calls", request_body = CallCreate,
     params(("channel_id" = String, Path)), security(("bearer" = [])),
@@ -104,9 +127,12 @@ pub(crate) async fn start(
     Json(body): Json<CallCreate>,
 ) -> Result<(StatusCode, axum::Json<CallEntry>), ApiError> {
     let (app, view) = (&calls.app, calls.app.node.projection());
-    readable(app, &user, channel)?;
+    let stream = readable(app, &user, channel)?;
     // Older rules would take the message without starting a call.
     voice_calls::require_enabled(view, user.id())?;
+    if OngoingCall::list(view, Some(channel))?.iter().all(|call| Some(call.id) == body.replaces) {
+        require_answerable(&calls, &stream.channel)?;
+    }
     if let Some(unreachable) = body.replaces {
         app.act(user.caller(), Action::Dismiss(()).on(channel, unreachable)).await?;
     }

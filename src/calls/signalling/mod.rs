@@ -30,7 +30,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::coordinator::move_to;
 use crate::hosts::Hosts;
-use crate::{Calls, limits};
+use crate::{Calls, limits, port};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -119,9 +119,7 @@ async fn serve(calls: &Calls, socket: &mut Socket, arrival: Arrival) -> Result<s
         return Err(End::Closed);
     }
     let _permit = take_link(calls, grant.caller.user())?;
-    let sfu = calls.port.sfu().ok_or_else(|| {
-        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "media_unavailable", "The server cannot open its media port.")
-    })?;
+    let sfu = calls.port.sfu().ok_or_else(port::unavailable)?;
     let addresses = calls.addresses.list(arrival.page.as_ref(), calls.port.is_shared && !arrival.is_proxied).await;
     let lease = Lease { until: Instant::now() + limits::TEST_CALL_MAX, may_send: false };
     let (media, sdp) = sfu.connect(sdp, &addresses, lease).await.map_err(media_error)?;

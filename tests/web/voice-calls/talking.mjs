@@ -211,8 +211,10 @@ step("a removed participant cannot return, and signing out releases the devices"
   await olivia.press(fill(en.calls.remove_name, marc));
   await olivia.control("remove");
   await marc.reads(en.calls.errors.removed_from_call);
-  await marc.join();
-  await marc.reads(en.calls.errors.removed_from_call);
+  await marc.button(en.call.join).waitFor({ state: "detached" });
+  await marc.page.reload();
+  await marc.reads(en.calls.card.live);
+  for (const name of [en.call.join, en.call.join_short]) assert.equal(await marc.button(name).count(), 0);
   await allHear([olivia, marc], []);
   await olivia.page.locator(".ch-me").click();
   await olivia.page.getByRole("menuitem", { name: en.common.logout }).click();

@@ -7126,6 +7126,8 @@ export interface components {
         };
         /** @description A call as one user sees it. */
         CallEntry: components["schemas"]["VoiceCall"] & {
+            /** @description The user was removed from the call and cannot rejoin it. Only the call's own site reports this. */
+            removed: boolean;
             /**
              * Format: int64
              * @description How much longer it rings for the user, in milliseconds.

@@ -38,7 +38,7 @@ export function CallCard({ message, record }: { message: Message; record: CallRe
           {call?.site != null && call.site_name ? <span>{call.site_name}</span> : null}
         </small>
       </div>
-      {call && !isJoined ? (
+      {call && !isJoined && !call.removed ? (
         <Button size="compact-sm" onClick={() => enterCall(entry, { call })}>
           {t("call.join_short")}
         </Button>

@@ -6,6 +6,7 @@ import { may } from "../store/state";
 import { shared } from "../ui/shared";
 import type { Problem } from "./link/frames";
 import { hasWebRtc } from "./link/peer";
+import { refreshCalls } from "./list";
 import { joinedChannel } from "./load";
 import { CallSession, type EnterOptions } from "./session";
 
@@ -62,6 +63,7 @@ export function enterCall(entry: ChannelEntry, options: EnterOptions = {}): void
   const session: CallSession = new CallSession(channelId, (problem, wasMuted) => {
     setSession(null);
     if (problem) lastEnding.put({ problem, channelId, callId: session.state.get().call?.id, wasMuted });
+    if (problem?.code === "removed_from_call") void refreshCalls();
   });
   setSession(session);
   otherTabs?.postMessage(channelId);

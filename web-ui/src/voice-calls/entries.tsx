@@ -35,7 +35,7 @@ export function CallButton({ entry }: { entry: ChannelEntry }) {
   useEffect(() => {
     if (lacksDetails) void refreshCalls();
   }, [lacksDetails]);
-  if (isJoined || !(call || mayStart)) return null;
+  if (isJoined || call?.removed || !(call || mayStart)) return null;
   const label = t(call ? "call.join" : "call.start");
   const common = { "aria-label": label, loading: busy, onClick: () => submit() };
   return (

@@ -10,7 +10,12 @@ const RETRY_MS = 3_000;
 type VoiceCall = components["schemas"]["VoiceCall"];
 
 /** A call that is known only from an event lacks the optional fields. */
-export type Call = VoiceCall & { ringUntilMs?: number; site_name?: string | null; site_addresses?: string[] };
+export type Call = VoiceCall & {
+  ringUntilMs?: number;
+  removed?: boolean;
+  site_name?: string | null;
+  site_addresses?: string[];
+};
 
 export interface CallList {
   /** Whether the user may start calls at this site. */
