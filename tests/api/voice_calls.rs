@@ -98,11 +98,17 @@ async fn the_media_port_is_open_only_while_calls_are_on() {
     until("the alarm is raised", async || owner.finding("calls_port").await).await;
     assert!(owner.api.get("/admin/doctor").await.text().contains(&format!("the media port {listen} cannot be opened")));
     let channel = owner.channel("private", &[]).await;
-    owner.api.post(&format!("/channels/{channel}/calls"), json!({})).await.refused(503, "media_unavailable");
-    assert!(owner.history(&channel).await.is_empty());
+    let start = owner.api.post(&format!("/channels/{channel}/calls"), json!({})).await;
+    if server.is_follower() {
+        // Another node can host the call.
+        start.expect(201);
+    } else {
+        start.refused(503, "media_unavailable");
+        assert!(owner.history(&channel).await.is_empty());
+    }
     drop(taken);
     until("the port opens", async || (node().await["open"] == true).then_some(())).await;
-    owner.start_call(&channel).await;
+    owner.start_call(&owner.channel("private", &[]).await).await;
     assert!(UdpSocket::bind(&listen).is_err());
     owner.set_calls(json!({"enabled": false})).await;
     until("the port closes", async || UdpSocket::bind(&listen).ok()).await;
