@@ -36,7 +36,10 @@ async fn a_manual_update_is_held_until_it_is_accepted_and_then_needs_no_restart(
     server.start_again().await;
     refuse(&server, &["feed", "on"], "finalise the update").await;
     assert!(owner.finding("update_not_finalised").await.is_some());
+    let watch = async || owner.api.put("/me/keywords", serde_json::json!({"keywords": ["pump"]})).await;
+    watch().await.refused(409, "upgrade_pending");
     run(&server, &["update", "accept"]).await;
+    watch().await.expect(200);
     assert!(owner.finding("update_not_finalised").await.is_none());
     run(&server, &["pair", "invite"]).await;
     run(&server, &["feed", "on"]).await;

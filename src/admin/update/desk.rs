@@ -2,7 +2,7 @@
 //! helper is to do. Must never change the program itself, nor ask for anything while a check says no.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use holdfast_backup::service::BackupService;
 use holdfast_base::blobs::BlobStore;
@@ -10,7 +10,8 @@ use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::cluster::{Rollout, RolloutPhase};
-use holdfast_core::command::{Actor, Command, Envelope, LEVEL, UpdateAct};
+use holdfast_core::command::{Actor, Command, Envelope, LEVEL, UpdateAct, rules_at};
+use holdfast_core::machine::rules_in_force;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_replication::{Group, level_held};
 use holdfast_store::node::{Node, ProposeError};
@@ -19,7 +20,7 @@ use tokio::task::spawn_blocking;
 
 use super::bundle::Bundle;
 use super::files::{self, Run, RunState, State, Step, Wanted, WayBack};
-use super::limits::{HELPER_SECONDS_MAX, LOOK, ROOM_BYTES_MIN};
+use super::limits::{HELPER_SECONDS_MAX, LOOK, ROOM_BYTES_MIN, RULES_WAIT};
 use super::offer::{Offer, Upload};
 use super::places::{Installed, Places};
 use super::release::Release;
@@ -602,11 +603,24 @@ impl Updates {
             }
             self.close_way_back()?;
         }
-        group.set_own_level(level_held(self.parts.level_max));
+        let own_level = level_held(self.parts.level_max);
+        group.set_own_level(own_level);
         if settings.version() == 0 {
-            node.set_level(level_held(self.parts.level_max));
+            node.set_level(own_level);
+            self.wait_for_rules(own_level).await;
+        } else if is_active {
+            self.wait_for_rules(group.settings().level().min(own_level)).await;
         }
         Ok(())
+    }
+
+    /// New features are refused until a background task has raised the rules to those of `level`. It keeps trying after a timeout.
+    async fn wait_for_rules(&self, level: u32) {
+        let deadline = Instant::now() + RULES_WAIT;
+        let is_pending = || rules_in_force(self.parts.node.projection()).is_ok_and(|rules| rules < rules_at(level));
+        while is_pending() && Instant::now() < deadline {
+            tokio::time::sleep(LOOK).await;
+        }
     }
 
     /// Records on this node that the running version is accepted.

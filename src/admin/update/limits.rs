@@ -30,6 +30,8 @@ pub(crate) const LOOK: Duration = Duration::from_millis(250);
 
 /// How long the server waits for the helper to begin.
 pub(crate) const HELPER_SECONDS_MAX: u64 = 60;
+/// How long `accept` waits for the new rules, which are raised once a second unless the disk is full.
+pub(crate) const RULES_WAIT: Duration = Duration::from_secs(5);
 /// How often the active node looks at what became of updates, its own and the other node's.
 pub(crate) const TRAIL: Duration = Duration::from_secs(10);
 /// Acts of the audit trail that are searched for one that is there already.
