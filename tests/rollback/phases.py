@@ -69,6 +69,8 @@ class Trial:
     def step(self, name: str, action: Callable[[], None], contract: Contract) -> None:
         """Runs `action` while a client sends. Afterwards users must read the same, as far as `contract` reaches."""
         say(name)
+        for node in self.shape.entries():
+            self.traffic.wait_for_search(node)
         nodes, now_ms = self.shape.nodes, int(time.time() * 1000)
         read = partial(views.read, contract=contract, team=self.team, until_ms=now_ms)
         before = [until("everything can be read", partial(read, node)) for node in self.shape.entries()]

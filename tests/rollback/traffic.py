@@ -96,6 +96,17 @@ class Traffic(Load):
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(send, range(missing + 16)))
 
+    def wait_for_search(self, node: Machine) -> None:
+        """The index follows the log in order, up to a second behind. Once it has a new message, it has all."""
+        marker = uuid.uuid4()
+        body, path = {"client_id": str(marker), "body": marker.hex}, f"channels/{self.ids['filler']}/messages"
+        until("the marker is written", lambda: node.request("POST", path, self.token, body).json())
+
+        def require_found() -> None:
+            require(node.request("GET", f"search?q={marker.hex}", self.token).json()["items"], f"not on {node}")
+
+        until("search finds the marker", require_found)
+
     def require_stored(self, node: Machine) -> None:
         view = oracle.read(self, node)
         # The features create users that are not in the model.
