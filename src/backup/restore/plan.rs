@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::manifest::{BackupKind, Manifest, Part, PartKind};
+use crate::manifest::{BackupKind, Manifest, Part, PartKind, log_range};
 use crate::repository::{Place, read_manifest};
 
 use super::error::RestoreError;
@@ -275,11 +275,8 @@ impl<'a> Catalogue<'a> {
 
 /// The records of a log part, from its name.
 fn records_of(part: &Part) -> Result<LogPart, RestoreError> {
-    let name = part.path.strip_prefix("log/").unwrap_or_default();
-    let name = name.strip_suffix(".age").unwrap_or(name).strip_suffix(".zst").unwrap_or_default();
-    let numbers = name.split_once('-').and_then(|(first, last)| Some((first.parse().ok()?, last.parse().ok()?)));
-    match numbers {
-        Some((first, last)) if first > 0 && first <= last => Ok(LogPart { first, last, part: part.clone() }),
+    match log_range(&part.path) {
+        Some((first, last)) if first > 0 => Ok(LogPart { first, last, part: part.clone() }),
         _ => Err(RestoreError::damaged(&part.path, "no log part has such a name")),
     }
 }

@@ -70,6 +70,7 @@ struct Rig {
     /// The state hash after every record that was proposed, and when that was.
     hashes: BTreeMap<u64, (Digest, u64)>,
     files: Vec<BlobHash>,
+    append_only: bool,
 }
 
 impl Drop for Rig {
@@ -101,6 +102,7 @@ impl Rig {
             sent: 0,
             hashes: BTreeMap::new(),
             files: Vec::new(),
+            append_only: false,
         };
         rig.people();
         rig
@@ -174,7 +176,7 @@ impl Rig {
 
     fn repository(&self) -> Repository {
         let _entered = self.runtime.enter();
-        Repository::new(Target::directory(&self.place()).unwrap(), false)
+        Repository::new(Target::directory(&self.place()).unwrap(), self.append_only)
     }
 
     fn place(&self) -> PathBuf {

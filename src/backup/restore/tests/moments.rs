@@ -151,3 +151,18 @@ fn a_restored_node_is_alone_in_a_new_epoch_and_nobody_is_signed_in() {
         assert_eq!(message.unwrap().body, "before");
     });
 }
+
+#[test]
+fn the_retry_of_a_failed_run_on_an_append_only_target_restores() {
+    let mut rig = Rig::new();
+    rig.back_up(BackupKind::Full, &[]).unwrap();
+    rig.say("合同已签");
+    let failed = rig.back_up(BackupKind::Incremental, &[]).unwrap();
+    // As if the run had failed after its log part.
+    std::fs::remove_file(rig.place().join(failed.path())).unwrap();
+    rig.append_only = true;
+    let retry = rig.back_up(BackupKind::Incremental, &[]).unwrap();
+    assert_ne!(retry.parts[0].path, failed.parts[0].path, "the first name is taken");
+    let report = rig.restore(&rig.options(Moment::Latest)).unwrap();
+    assert_eq!((report.index, report.counts.messages), (retry.until.index, 1));
+}
