@@ -15,6 +15,7 @@ pub mod metrics;
 pub mod owner;
 pub mod page_cache;
 pub mod request_id;
+pub mod restore_purpose;
 
 pub mod log_ring;
 pub(crate) mod redact;
