@@ -314,7 +314,8 @@ pub fn run(
 ) -> Result<DrillReport, RestoreError> {
     let mut report = DrillReport::begin(options.backup.as_deref());
     let started = Instant::now();
-    let source = Source::new(options.repository.place(), &options.keys, (tell, cancel));
+    let mut source = Source::new(options.repository.place(), &options.keys, (tell, cancel));
+    source.history = options.repository.history();
     let outcome = restore_and_look(&source, (options, live), &mut report);
     report.took_ms = started.elapsed().as_millis() as u64;
     report.bytes = source.bytes_done();

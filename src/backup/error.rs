@@ -56,6 +56,15 @@ pub enum BackupError {
         /// The newest backup that is there now.
         newest: String,
     },
+    /// The repository has backups of another installation, and none of this one.
+    Foreign {
+        /// The name of its organisation.
+        organisation: String,
+        /// The fingerprint of its key.
+        signer: String,
+    },
+    /// A restore of the backup would fail, for this reason.
+    Unrestorable(String),
     /// It was told to stop.
     Cancelled,
     /// This machine's disk refused.
@@ -84,6 +93,8 @@ impl BackupError {
             Self::Part { .. } => "part_damaged",
             Self::Unseen { .. } => "backup_not_seen",
             Self::RepositoryChanged { .. } => "repository_changed",
+            Self::Foreign { .. } => "repository_foreign",
+            Self::Unrestorable(_) => "backup_unrestorable",
             Self::Cancelled => "backup_cancelled",
             Self::Io { .. } => "backup_io",
         }
@@ -117,6 +128,12 @@ impl fmt::Display for BackupError {
             Self::RepositoryChanged { newest } => {
                 write!(f, "somebody else stored backup {newest} meanwhile; the next run goes on from there")
             }
+            Self::Foreign { organisation, signer } => write!(
+                f,
+                "this target has the backups of another installation ({organisation:?}, signed by {signer}), so this server leaves it \
+                 alone. To bring that installation back, run `holdfast restore`; to back up this server, use an empty folder"
+            ),
+            Self::Unrestorable(cause) => write!(f, "the backup could not be restored: {cause}"),
             Self::Cancelled => f.write_str("it was told to stop; the next run goes on with what is stored already"),
             Self::Io { op, path, source } => write!(f, "cannot {op} {}: {source}", path.display()),
         }
@@ -134,7 +151,12 @@ impl std::error::Error for BackupError {
             Self::Blob(error) => Some(error),
             Self::Crypt(error) => Some(error),
             Self::Io { source, .. } => Some(source),
-            Self::Part { .. } | Self::Unseen { .. } | Self::RepositoryChanged { .. } | Self::Cancelled => None,
+            Self::Part { .. }
+            | Self::Unseen { .. }
+            | Self::RepositoryChanged { .. }
+            | Self::Foreign { .. }
+            | Self::Unrestorable(_)
+            | Self::Cancelled => None,
         }
     }
 }

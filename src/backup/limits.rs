@@ -8,6 +8,24 @@ pub use holdfast_limits::*;
 pub(crate) const BACKUP_MANIFEST_BYTES_PER_PART: usize = 512;
 /// Bytes that a manifest may have in any repository. It stops a damaged file from taking memory.
 pub const BACKUP_MANIFEST_BYTES_MAX: usize = 64 << 20;
+/// Bytes of a marker. The largest names [`BACKUP_VANISHED_MAX`] backups.
+pub(crate) const BACKUP_MARKER_BYTES_MAX: usize = 256 << 10;
+/// Vanished backups that are named and counted.
+pub(crate) const BACKUP_VANISHED_MAX: usize = 1_000;
+/// Ends of histories that a node remembers for each target: one or two for each rotated disk.
+pub(crate) const BACKUP_REMEMBERED_MAX: usize = 256;
+/// Stored files whose presence an incremental backup checks. A full one checks all.
+pub(crate) const BACKUP_SAMPLED_FILES: usize = 32;
+/// Blob lists that an incremental backup reads at most, if it can find its new files in the log instead.
+pub(crate) const BACKUP_READ_LISTS_MAX: usize = 8;
+/// How long `promote` and `cluster recover` wait for the targets, which may have gone down with the other nodes.
+pub(crate) const BACKUP_ASK_MS_MAX: u64 = 3_000;
+/// The newest manifests that are read for that: more than one, as another history may have written last.
+pub(crate) const BACKUP_ASKED_MANIFESTS: usize = 16;
+/// How long a request waits for a target to be looked at again; after that the alarms follow by themselves.
+pub(crate) const BACKUP_LOOK_AGAIN_MS_MAX: u64 = 10_000;
+/// How long encrypted backups may go without a drill that proves their key: a day to fetch the key.
+pub(crate) const BACKUP_KEY_UNTESTED_HOURS: u64 = 24;
 /// Of 1,000 seconds of a backup, how many may go into syncs of the log that are longer than usual: half of the one in a hundred that a
 /// p99 leaves out, as who sends waits for other things too.
 pub const BACKUP_LONG_SYNCS_PER_MILLE: u32 = 5;

@@ -13,6 +13,11 @@ pub use crate::target::is_safe_path;
 /// The format of manifests that this build writes, and the newest that it reads.
 pub const MANIFEST_FORMAT: u32 = 1;
 
+/// The folder of the parts of histories that began beside another one: `histories/<ID>/log/…` and so on. Files are shared.
+pub(crate) const HISTORIES: &str = "histories";
+/// In place of `.json`, it hides a manifest from version 0.3, which would take it for the newest one of its own history.
+pub(crate) const FORK_EXTENSION: &str = ".fork";
+
 /// Why a manifest is not believed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {
@@ -311,6 +316,21 @@ impl Manifest {
         !self.recipients.is_empty()
     }
 
+    /// The ID in the paths of its parts; `None`: they are in the root, or it has none.
+    pub(crate) fn history_folder(&self) -> Option<&str> {
+        self.parts.iter().find_map(|part| split_history(&part.path).0)
+    }
+
+    /// Whether its writer kept histories apart, so that `previous` is an ancestor. Version 0.4 was the first.
+    pub(crate) fn knows_histories(&self) -> bool {
+        !["0.1.", "0.2.", "0.3."].iter().any(|old| self.program.starts_with(old))
+    }
+
+    /// The time of its last record, or of its end if the log no longer had that record.
+    pub(crate) const fn end_ms(&self) -> u64 {
+        if self.until.at_ms == 0 { self.finished_ms } else { self.until.at_ms }
+    }
+
     /// The path of a blob of this backup's blob list.
     #[must_use]
     pub fn blob_path(&self, hash: &holdfast_base::blobs::BlobHash) -> String {
@@ -369,6 +389,24 @@ pub fn backup_name(at_ms: u64, index: u64) -> String {
     format!("{}-{index:020}", at.strftime("%Y%m%dT%H%M%SZ"))
 }
 
+/// The time in a backup's name, in Unix milliseconds.
+pub(crate) fn time_of(name: &str) -> Option<u64> {
+    let at = jiff::civil::DateTime::strptime("%Y%m%dT%H%M%SZ", name.get(..16)?).ok()?;
+    u64::try_from(at.to_zoned(jiff::tz::TimeZone::UTC).ok()?.timestamp().as_millisecond()).ok()
+}
+
+/// The ID of the history in a part's path, and the path within that history.
+pub(crate) fn split_history(path: &str) -> (Option<&str>, &str) {
+    let inner = path.strip_prefix(HISTORIES).and_then(|rest| rest.strip_prefix('/')?.split_once('/'));
+    inner.map_or((None, path), |(id, rest)| (Some(id), rest))
+}
+
+/// The folder of a part's kind, such as `log` or `histories/<ID>/log`.
+pub(crate) fn top_folder(path: &str) -> &str {
+    let below = split_history(path).1.split_once('/').map_or(0, |(_, below)| below.len() + 1);
+    &path[..path.len() - below]
+}
+
 /// The path of the manifest of this name.
 #[must_use]
 pub fn manifest_path(name: &str) -> String {
@@ -385,10 +423,10 @@ pub fn log_path(first: u64, last: u64) -> String {
 /// already, the backup's time stands behind the records.
 #[must_use]
 pub fn log_range(path: &str) -> Option<(u64, u64)> {
-    let mut name = path.strip_prefix("log/")?.split('.').next()?.split('-');
+    let mut name = split_history(path).1.strip_prefix("log/")?.split('.').next()?.split('-');
     let mut number = || name.next().filter(|digits| digits.len() == 20)?.parse().ok();
     let (first, last) = (number()?, number()?);
-    (first <= last).then_some((first, last))
+    (1..=last).contains(&first).then_some((first, last))
 }
 
 /// The path of a blob, without `.age`.

@@ -75,13 +75,37 @@ impl Sealed {
     }
 }
 
-/// The numbers and paths of the lists in a repository, the oldest first. A path is `retention/<number>-<digest>`.
-pub(crate) fn stored(place: &dyn Place) -> Result<Vec<(u32, String)>, TargetError> {
-    let number = |path: &str| path.strip_prefix("retention/")?.split_once('-')?.0.parse().ok();
+/// The folder of the lists. A server from an unconfirmed restore has its own, named after the ID of that restore.
+pub(crate) fn folder(unconfirmed: Option<u64>) -> String {
+    unconfirmed.map_or_else(|| "retention".to_owned(), |restore| format!("retention-{restore:016x}"))
+}
+
+/// The numbers and paths of the lists in a folder, the oldest first. A path is `<folder>/<number>-<digest>`.
+fn stored(place: &dyn Place, folder: &str) -> Result<Vec<(u32, String)>, TargetError> {
+    let number = |path: &str| path.strip_prefix(folder)?.strip_prefix('/')?.split_once('-')?.0.parse().ok();
     let mut found =
-        Vec::from_iter(place.list("retention")?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
+        Vec::from_iter(place.list(folder)?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
     found.sort();
     Ok(found)
+}
+
+/// Whether a list is intact and belongs to another installation, which shares the repository.
+fn is_foreign(place: &dyn Place, path: &str, cluster: &[u8]) -> bool {
+    let sealed = place.read(path, RETENTION_LIST_BYTES_MAX).ok().and_then(|bytes| Sealed::decode(&bytes[..]).ok());
+    sealed.is_some_and(|sealed| {
+        sealed.origin.cluster != cluster
+            && check_signature(&sealed.signer, &sealed.signed_bytes(path), &sealed.signature).is_ok()
+    })
+}
+
+/// The paths of the lists in a folder that are not another installation's, the newest first.
+pub(crate) fn newest_first<'a>(
+    place: &'a dyn Place,
+    folder: &str,
+    cluster: &'a [u8],
+) -> Result<impl Iterator<Item = String> + use<'a>, TargetError> {
+    let paths = stored(place, folder)?.into_iter().rev().map(|(_, path)| path);
+    Ok(paths.filter(move |path| !is_foreign(place, path, cluster)))
 }
 
 pub(crate) fn local_path(data: &Path) -> PathBuf {
@@ -119,7 +143,7 @@ impl RetentionList {
     /// Stores it, unless the repository's newest list is intact and the same or later.
     pub(crate) fn store(
         &self,
-        repository: &Repository,
+        (repository, folder): (&Repository, &str),
         signer: &Signer,
         recipients: &[Recipient],
     ) -> Result<(), BackupError> {
@@ -127,19 +151,19 @@ impl RetentionList {
         let keys: String = recipients.iter().map(ToString::to_string).collect();
         // With the secret key in it, the name does not confirm a guess at who is on hold.
         let digest = blake3::hash(&[signer.pkcs8(), keys.as_bytes(), &content].concat()).to_hex();
-        let older = stored(place)?;
-        let is_current = older.last().map_or(self.manifest.is_empty(), |(_, path)| {
-            Sealed::fetch(place, path, &signer.fingerprint()).is_ok_and(|Sealed { origin, .. }| {
+        let own = || newest_first(place, folder, &self.origin.cluster);
+        let is_current = own()?.next().map_or(self.manifest.is_empty(), |path| {
+            Sealed::fetch(place, &path, &signer.fingerprint()).is_ok_and(|Sealed { origin, .. }| {
                 path.ends_with(digest.as_str()) || origin.restore == self.origin.restore && origin > self.origin
             })
         });
         if is_current {
             return Ok(());
         }
-        let number = older.last().map_or(Ok(1), |(last, path)| {
+        let number = stored(place, folder)?.last().map_or(Ok(1), |(last, path)| {
             last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high"))
         })?;
-        let (path, is_encrypted) = (format!("retention/{number:010}-{digest}"), !recipients.is_empty());
+        let (path, is_encrypted) = (format!("{folder}/{number:010}-{digest}"), !recipients.is_empty());
         if is_encrypted {
             let plain = std::mem::take(&mut content);
             Encrypting::new(&plain[..], recipients)?
@@ -157,7 +181,9 @@ impl RetentionList {
         place.put(&path, &mut &sealed.encode_to_vec()[..])?;
         place.settle()?;
         Sealed::fetch(place, &path, &signer.fingerprint())?;
-        let mut surplus = older.iter().rev().skip(RETENTION_LISTS_KEPT - 1).filter(|_| !repository.is_append_only());
-        Ok(surplus.try_for_each(|(_, path)| place.remove(path))?)
+        if repository.is_append_only() {
+            return Ok(());
+        }
+        Ok(own()?.skip(RETENTION_LISTS_KEPT).try_for_each(|path| place.remove(&path))?)
     }
 }

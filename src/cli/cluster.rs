@@ -5,8 +5,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
+use holdfast_backup::service::RecordsAhead;
 use holdfast_base::ops::datadir::DataDir;
-use holdfast_replication::{is_cluster_node, order_recovery, recovery_report};
+use holdfast_replication::{RecoveryReport, is_cluster_node, order_recovery, recovery_report};
 use hyper::Method;
 use serde_json::{Value, json};
 
@@ -300,9 +301,18 @@ fn recover(data: &Path, args: &RecoverArgs, output: &Output) -> Result<(), CliEr
     as_owner(data)?;
     let (dir, _lock) = DataDir::open_locked(data).map_err(CliError::failed)?;
     let place = place_of(&dir)?;
-    let report = json!(recovery_report(&place).map_err(CliError::failed)?);
-    carry_out(&report, args, output, || {
-        let report = json!(order_recovery(&place).map_err(CliError::failed)?);
+    let report = recovery_report(&place).map_err(CliError::failed)?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
+    let ahead = {
+        let _entered = runtime.enter();
+        RecordsAhead::of_stopped(&place.data, place.cluster)
+    };
+    let with_backups = |mut report: RecoveryReport| {
+        ahead.add_to(&mut report.records_known_lost, &mut report.text);
+        json!(report)
+    };
+    carry_out(&with_backups(report), args, output, || {
+        let report = with_backups(order_recovery(&place).map_err(CliError::failed)?);
         Ok((report, "Start the server: it becomes the only voter, and accepts writes."))
     })
 }

@@ -11,6 +11,7 @@ use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::{
     self, Catalogue, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
 };
+use holdfast_backup::service::HistorySummary;
 use holdfast_base::input::time::{machine_zone, moment, shown};
 use holdfast_base::ops::owner::Owner;
 use holdfast_base::ops::startup;
@@ -40,13 +41,16 @@ pub(crate) struct From {
     /// Accept only backups signed by this key, as `holdfast backup list` prints it
     #[arg(long, value_name = "FINGERPRINT")]
     pub signer: Option<String>,
+    /// Use only this history, if the repository has several; `holdfast restore --list` shows them
+    #[arg(long, value_name = "ID")]
+    pub history: Option<String>,
 }
 
 impl From {
     /// The repository. Called within a tokio runtime.
     pub(super) fn repository(&self) -> Result<Repository, CliError> {
         // Nothing is ever deleted through it.
-        Ok(Repository::new(self.place.open()?, true))
+        Ok(Repository::new(self.place.open()?, true).in_history(self.history.clone()))
     }
 
     /// The private keys.
@@ -66,7 +70,7 @@ Set up the pair again with `holdfast pair invite`.
 
 Examples:
   holdfast restore --from /mnt/usb/backups --list
-      list the backups
+      list the backups, their histories and the times that can be restored
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --dry-run
       show what would be restored and how long it would take
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --key key.txt
@@ -265,6 +269,7 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
     let ids: Vec<String> = args.message.iter().map(u64::to_string).collect();
     let body = json!({
         "directory": directory, "target": args.target, "key": args.from.key.as_deref().map(text_of).transpose()?, "signer": args.from.signer,
+        "history": args.from.history,
         "channel_id": args.channel.unwrap_or(0).to_string(), "as_of_ms": as_of_ms,
         "message_ids": (!ids.is_empty()).then_some(ids), "overwrite": args.overwrite, "dry_run": args.dry_run,
     });
@@ -306,8 +311,10 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
     let mut catalogue =
         Catalogue::list(options.repository.place(), options.signer.as_deref()).map_err(|e| refused(&e))?;
     let (mut rows, mut all) =
-        (vec![["name", "kind", "until record", "until", "stored"].map(str::to_owned).to_vec()], Vec::new());
+        (vec![["name", "kind", "until record", "until", "stored", "history"].map(str::to_owned).to_vec()], Vec::new());
     for name in catalogue.names().to_vec() {
+        let contents = catalogue.contents();
+        let history = contents.find(&name).and_then(|at| Some(contents.histories.of_backup(at)?.id.clone()));
         let found = catalogue.manifest(&name).map(|(manifest, _)| manifest);
         let kind = |manifest: &Manifest| if manifest.kind == BackupKind::Full { "full" } else { "incremental" };
         match found {
@@ -319,20 +326,24 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
                     // Whoever asks for this second gets all of it.
                     time(manifest.until.at_ms.next_multiple_of(1_000)),
                     format!("{:.1} MB", manifest.stored_bytes as f64 / 1e6),
+                    history.clone().unwrap_or_default(),
                 ]);
                 all.push(json!({
                     "name": name, "kind": manifest.kind, "until_index": manifest.until.index,
                     "until_ms": manifest.until.at_ms, "stored_bytes": manifest.stored_bytes,
-                    "encrypted": manifest.is_encrypted(),
+                    "encrypted": manifest.is_encrypted(), "history": history,
                 }));
             }
             Err(error) => {
-                rows.push(vec![name.clone(), "DAMAGED".to_owned(), error.to_string()]);
+                let what = if error.code() == "manifest_wrong_signer" { "other signer" } else { "DAMAGED" };
+                rows.push(vec![name.clone(), what.to_owned(), error.to_string()]);
                 all.push(json!({ "name": name, "error": { "code": error.code(), "text": error.to_string() } }));
             }
         }
     }
-    output.show(&json!({ "backups": all }), &super::output::table(&rows))
+    let histories = HistorySummary::all(catalogue.contents());
+    let text = super::output::table(&rows) + &super::backup::histories::history_table(&histories);
+    output.show(&json!({ "backups": all, "histories": histories }), &text)
 }
 
 fn preview_text(preview: &RestorePreview) -> String {

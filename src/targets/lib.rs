@@ -24,7 +24,7 @@ use std::sync::{Arc, OnceLock};
 
 use holdfast_base::workers;
 use opendal::layers::{RetryLayer, TimeoutLayer};
-use opendal::{EntryMode, ErrorKind, Operator, blocking, options, services};
+use opendal::{ErrorKind, Operator, blocking, options, services};
 use tokio::runtime::{Handle, Runtime};
 
 pub use error::TargetError;
@@ -114,7 +114,7 @@ impl Target {
             return Err(TargetError::NotThere(path.display().to_string()));
         }
         let root = path.to_str().ok_or_else(|| TargetError::NotThere(path.display().to_string()))?;
-        // It lists and removes; reading and writing are ours (`folder`).
+        // It looks up and removes; listing, reading and writing are ours (`folder`).
         let operator =
             Operator::new(services::Fs::default().root(root)).map_err(|e| TargetError::from_opendal("open", "", &e))?;
         let patience = Patience::default();
@@ -287,11 +287,7 @@ impl Target {
     pub fn list(&self, prefix: &str) -> Result<Vec<Stored>, TargetError> {
         let prefix = checked(prefix)?;
         let mut found = match &self.place {
-            Place::Directory { operator, .. } => {
-                let found = self.list_folder(operator, prefix)?;
-                self.still_there()?;
-                found
-            }
+            Place::Directory { folder, .. } => folder.list(self.waiting(), prefix)?,
             Place::S3(bucket) => {
                 let listed = self.runtime.block_on(bucket.list(prefix));
                 listed.map_err(|error| TargetError::from_opendal("list", prefix, &error))?
@@ -300,30 +296,6 @@ impl Target {
             Place::Sftp(sftp) => sftp.list(&self.runtime, prefix)?,
         };
         found.sort_by(|a, b| a.path.cmp(&b.path));
-        Ok(found)
-    }
-
-    fn list_folder(&self, operator: &Operator, prefix: &str) -> Result<Vec<Stored>, TargetError> {
-        // opendal would go down folder by folder, and forget a folder in which a call failed and was tried again: an incomplete list
-        // without an error. So that is done here.
-        let mut folders = vec![format!("{prefix}/")];
-        let mut found = Vec::new();
-        while let Some(folder) = folders.pop() {
-            let entries = match self.runtime.block_on(operator.list(&folder)) {
-                Ok(entries) => entries,
-                Err(error) if error.kind() == ErrorKind::NotFound => continue,
-                Err(error) => return Err(TargetError::from_opendal("list", prefix, &error)),
-            };
-            for entry in entries {
-                let metadata = entry.metadata();
-                let is_below = entry.path().len() > folder.len() && entry.path().starts_with(&folder);
-                match metadata.mode() {
-                    EntryMode::FILE => found.push(stored(entry.path(), metadata)),
-                    EntryMode::DIR if is_below => folders.push(entry.path().to_owned()),
-                    _ => {}
-                }
-            }
-        }
         Ok(found)
     }
 

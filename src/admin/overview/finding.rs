@@ -26,6 +26,7 @@ pub(crate) enum FindingLevel {
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
+/// `backup_last_copy`, `backups_vanished` \[the target, each\],
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
@@ -35,6 +36,7 @@ pub(crate) enum FindingLevel {
 /// `site_lost`, `site_unreachable`, `site_unlinked`,
 /// `site_behind`, `site_gap`, `site_too_new`, `site_refused`, `site_clock` \[each the site\], `site_conflicts`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
+/// `drill_failed`, `repository_foreign`, `backup_other_history` \[the target, each\], `restore_unconfirmed`, `backup_key_untested`,
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
 /// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
@@ -62,6 +64,10 @@ pub enum FindingCode {
     RecordsLost,
     /// Data that may exist nowhere else is in quarantine, and was not merged.
     RecordsUnmerged,
+    /// Backups have records that this server lacks.
+    BackupLastCopy,
+    /// Backups that retention keeps are gone from a target.
+    BackupsVanished,
     /// Nobody can write, as no node is active.
     NoActive,
     /// The same: the active node is silent, and this one has not taken over.
@@ -164,6 +170,16 @@ pub enum FindingCode {
     RestorePhones,
     /// The newest backup lacks files that messages refer to.
     BackupFilesMissing,
+    /// A backup failed its drill, and none has passed since.
+    DrillFailed,
+    /// A target has another installation's backups, so none is made there.
+    RepositoryForeign,
+    /// Backups of another history may have records that this server lacks.
+    BackupOtherHistory,
+    /// This server was restored, and no admin has said that it replaces the original.
+    RestoreUnconfirmed,
+    /// No drill has used the private key of the encrypted backups.
+    BackupKeyUntested,
     /// The newest backup is damaged.
     BackupDamaged,
     /// The last backup failed.
@@ -325,6 +341,13 @@ impl FindingCode {
         match code {
             "backup_damaged" => Self::BackupDamaged,
             "backup_files_missing" => Self::BackupFilesMissing,
+            "backup_last_copy" => Self::BackupLastCopy,
+            "backups_vanished" => Self::BackupsVanished,
+            "backup_other_history" => Self::BackupOtherHistory,
+            "repository_foreign" => Self::RepositoryForeign,
+            "restore_unconfirmed" => Self::RestoreUnconfirmed,
+            "drill_failed" => Self::DrillFailed,
+            "backup_key_untested" => Self::BackupKeyUntested,
             "backup_failing" => Self::BackupFailing,
             "backup_too_old" => Self::BackupTooOld,
             "target_unreachable" => Self::TargetUnreachable,

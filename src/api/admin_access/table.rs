@@ -26,6 +26,7 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/approvals", Common),
     ("/admin/assistants", Sensitive(System)),
     ("/admin/backups", Normal(System)),
+    ("/admin/backups/replacement", Sensitive(System)),
     ("/admin/backups/settings", Sensitive(System)),
     ("/admin/backups/targets/{target}", Sensitive(System)),
     ("/admin/backups/targets/{target}/backups", Normal(System)),

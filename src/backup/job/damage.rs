@@ -15,6 +15,9 @@ pub(crate) struct Damage {
     pub(crate) text: String,
     /// Parts and files that no new backup may reuse.
     pub(crate) paths: HashSet<String>,
+    /// On an append-only target, where it stays: a full backup has been made since that does not depend on it.
+    #[serde(default)]
+    pub(crate) is_avoided: bool,
 }
 
 impl Damage {

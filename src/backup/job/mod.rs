@@ -2,8 +2,9 @@
 //! that was not stored and settled, never replace an intact part that a manifest names, and never hold the state longer than the
 //! snapshot takes.
 
+mod base;
+mod commit;
 mod damage;
-
 mod journal;
 mod leftovers;
 mod notes;
@@ -32,16 +33,18 @@ use super::blob_list::write_blob_list;
 use super::crypt::Recipient;
 use super::error::BackupError;
 use super::manifest::{
-    BackupKind, BlobLine, LogPoint, MANIFEST_FORMAT, Manifest, Part, PartKind, Previous, Signer, backup_name,
-    encrypted_blob_path, manifest_path, recipients_tag,
+    BackupKind, BlobLine, LogPoint, MANIFEST_FORMAT, Manifest, Part, PartKind, Signer, backup_name,
+    encrypted_blob_path, recipients_tag,
 };
 use super::meter::{Meter, Phase, Watch};
-use super::repository::{Cache, Listed, Repository};
+use super::repository::survey::{Server, Survey};
+use super::repository::{Cache, Repository};
 use super::target::TargetError;
-use crate::limits::{BACKUP_LISTED_FILES_MAX, BACKUP_NICE, BACKUP_WORKERS_MAX};
+use crate::limits::{BACKUP_LISTED_FILES_MAX, BACKUP_NICE, BACKUP_READ_LISTS_MAX, BACKUP_WORKERS_MAX};
 
+use base::Base;
 use journal::Journal;
-use plan::{Base, Files, Known, Plan, Wanted};
+use plan::{Files, Known, Plan, Wanted};
 use send::Sender;
 
 pub(crate) use damage::Damage;
@@ -110,9 +113,6 @@ impl Job {
     }
 }
 
-/// How [`Outcome::reason`] begins if the newest backup has records that this node lacks.
-pub(crate) const REPOSITORY_AHEAD: &str = "the repository is ahead of this node";
-
 /// What became of it.
 #[derive(Clone, Debug)]
 pub struct Outcome {
@@ -145,19 +145,35 @@ pub struct Made {
 /// # Errors
 /// [`BackupError`]; what was stored so far is used by the next run.
 pub fn run(source: &Source, repository: &Repository, job: &Job, watch: Watch<'_>) -> Result<Outcome, BackupError> {
+    create_private_dir(&source.scratch).map_err(BackupError::io("create", &source.scratch))?;
+    let contents = repository.contents(Some(&Cache::open(&source.scratch)?))?;
+    let (cluster, node) = (&source.facts.cluster, source.facts.node);
+    let server = Server::new((cluster, node), &source.projection, &source.log).map_err(unreadable)?;
+    run_after(source, (repository, &Survey::new(contents, server, &source.scratch)), job, watch)
+}
+
+/// The same with a survey that the caller has just taken.
+pub(crate) fn run_after(
+    source: &Source,
+    (repository, survey): (&Repository, &Survey),
+    job: &Job,
+    watch: Watch<'_>,
+) -> Result<Outcome, BackupError> {
     // On a thread of its own, as it steps back behind those that serve people: all that it starts do, too.
     let work = || {
         workers::step_back(BACKUP_NICE);
-        run_here(source, repository, job, watch)
+        run_here(source, (repository, survey), job, watch)
     };
     std::thread::scope(|scope| scope.spawn(work).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
-fn run_here(source: &Source, repository: &Repository, job: &Job, watch: Watch<'_>) -> Result<Outcome, BackupError> {
-    let begun = std::time::Instant::now();
-    create_private_dir(&source.scratch).map_err(BackupError::io("create", &source.scratch))?;
-    let cache = Cache::open(&source.scratch)?;
-    let listed = repository.manifests(Some(&cache))?;
+fn run_here(
+    source: &Source,
+    (repository, survey): (&Repository, &Survey),
+    job: &Job,
+    watch: Watch<'_>,
+) -> Result<Outcome, BackupError> {
+    let (begun, cache) = (std::time::Instant::now(), Cache::open(&source.scratch)?);
     let mut outcome = Outcome {
         made: None,
         reason: String::new(),
@@ -166,18 +182,26 @@ fn run_here(source: &Source, repository: &Repository, job: &Job, watch: Watch<'_
         damaged_blobs: Vec::new(),
         duration_ms: 0,
     };
-    let base = match plan::decide(source, job, &listed)? {
+    let base = match Base::decide(source, job, survey)? {
         Ok(base) => base,
         Err(nothing) => return Ok(Outcome { reason: nothing, ..outcome }),
     };
-    outcome.reason.clone_from(&base.reason);
-    let meter = Meter::new(watch);
-    let run = Run { source, repository, job, base, cache, meter };
-    let stored = run.store(&listed, &mut outcome);
-    if matches!(stored, Err(BackupError::Target(TargetError::Full { .. }))) {
-        run.take_back();
+    let mut run = Run { source, repository, survey, job, base, cache, meter: Meter::new(watch) };
+    loop {
+        outcome.reason.clone_from(&run.base.reason);
+        outcome.damaged_blobs.clear();
+        let Err(error) = run.store(&mut outcome) else { break };
+        if matches!(error, BackupError::Target(TargetError::Full { .. })) {
+            run.take_back();
+        }
+        if !run.base.avoid(&error) {
+            return Err(error);
+        }
     }
-    stored?;
+    if let Some(made) = &outcome.made {
+        run.base.finish(&source.scratch);
+        survey.remember(&source.scratch, Some(&made.manifest));
+    }
     outcome.duration_ms = begun.elapsed().as_millis() as u64;
     Ok(outcome)
 }
@@ -185,7 +209,7 @@ fn run_here(source: &Source, repository: &Repository, job: &Job, watch: Watch<'_
 /// What a run has before it decides what to store.
 struct Before<'a> {
     snapshot: Option<PathBuf>,
-    known: Known,
+    known: Known<'a>,
     sender: Sender<'a>,
 }
 
@@ -193,6 +217,7 @@ struct Before<'a> {
 struct Run<'a> {
     source: &'a Source,
     repository: &'a Repository,
+    survey: &'a Survey,
     job: &'a Job,
     base: Base,
     cache: Cache,
@@ -200,10 +225,10 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    fn store(&self, listed: &[Listed], outcome: &mut Outcome) -> Result<(), BackupError> {
-        let started_ms = self.base.started_ms(now_ms());
+    fn store(&self, outcome: &mut Outcome) -> Result<(), BackupError> {
+        let mut started_ms = self.base.started_ms(now_ms());
         let before = match self.base.kind {
-            BackupKind::Full => Some(self.begin_full(listed, outcome)?),
+            BackupKind::Full => Some(self.begin_full(outcome)?),
             BackupKind::Incremental => None,
         };
         // After the snapshot: the log goes on from it. Applied means committed and durable.
@@ -217,26 +242,31 @@ impl Run<'_> {
         let is_same = is_idle && notes.as_ref().is_none_or(|notes| notes.extras == extras);
         if is_same && notes.as_ref().is_none_or(|notes| notes.files_missing == 0) {
             NOTHING_CHANGED.clone_into(&mut outcome.reason);
-            return Ok(());
+            return self.check_restore(&self.survey.contents, None, &[]);
         }
         // Before the store is listed: a content is stored before a record refers to it.
         let added = self.added_contents(notes.as_ref(), until.index)?;
         let all = || contents::filter(&self.source.projection, |_| true).map_err(unreadable);
         let referenced = added.clone().map_or_else(all, Ok)?;
+        // Another history may have the name.
+        while self.survey.contents.find(&backup_name(started_ms, until.index)).is_some() {
+            started_ms += 1_000;
+        }
         let name = backup_name(started_ms, until.index);
         let Before { snapshot, known, sender } = match before {
             Some(before) => before,
             // Not before: a run that has nothing to store, every minute, reads no lists.
-            None => self.prepare(listed, added)?,
+            None => self.prepare(added)?,
         };
         let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras };
-        let plan = Plan::new(self.source, self.repository, (&self.base, &known), wanted)?;
+        let plan = Plan::new(self.source, (self.repository, &sender.journal), (&self.base, &known), wanted)?;
         if is_same && plan.pieces.is_empty() && plan.known_blobs.is_empty() {
             NOTHING_CHANGED.clone_into(&mut outcome.reason);
-            return self.compare(referenced, (&known, &[]), (self.base.newest().unwrap_or_default(), extras));
+            self.check_restore(&self.survey.contents, None, &[])?;
+            return self.compare(referenced, (&known, &[]), (self.base.newest().unwrap_or_default(), extras, notes));
         }
         let (manifest, lines) = self.send((plan, sender), (started_ms, until, state_hash.to_bytes()), outcome)?;
-        self.compare(referenced, (&known, &lines), (&name, extras))?;
+        self.compare(referenced, (&known, &lines), (&name, extras, notes))?;
         outcome.made = Some(Made { name, manifest });
         Ok(())
     }
@@ -245,10 +275,10 @@ impl Run<'_> {
     fn compare(
         &self,
         mut referenced: Vec<Content>,
-        (known, lines): (&Known, &[BlobLine]),
-        (backup, extras): (&str, String),
+        (known, lines): (&Known<'_>, &[BlobLine]),
+        (backup, extras, earlier): (&str, String, Option<Notes>),
     ) -> Result<(), BackupError> {
-        let mut stored = known.in_chain(&self.base);
+        let mut stored = known.in_chain.clone();
         stored.extend(lines.iter().filter_map(|line| line.blob.parse::<BlobHash>().ok()));
         let state = &self.source.projection;
         // One that was deleted meanwhile is not missed.
@@ -256,7 +286,8 @@ impl Run<'_> {
         referenced.retain(|content| !stored.contains(&BlobHash(content.hash)) && is_needed(content));
         referenced.iter().for_each(|content| self.source.blobs.suspect(BlobHash(content.hash)));
         let missing_names = contents::names(state, &referenced).map_err(unreadable)?;
-        Notes { backup: backup.to_owned(), extras, files_missing: referenced.len() as u64, missing_names }
+        let sample = known.sample(lines, earlier.unwrap_or_default().sample, backup);
+        Notes { backup: backup.to_owned(), extras, files_missing: referenced.len() as u64, missing_names, sample }
             .write(&self.source.scratch);
         Ok(())
     }
@@ -319,8 +350,12 @@ impl Run<'_> {
     /// lacks none, and the target has none of the new ones.
     fn added_contents(&self, notes: Option<&Notes>, last: u64) -> Result<Option<Vec<Content>>, BackupError> {
         let state = &self.source.projection;
+        let manifests = self.survey.contents.listed.iter().filter_map(|item| item.manifest.as_ref().ok());
+        let is_large = files::usage(state, files::ALL).map_err(unreadable)?.files > scaled(BACKUP_LISTED_FILES_MAX, 2)
+            || manifests.flat_map(|one| &one.parts).filter(|part| part.kind == PartKind::BlobList).count()
+                > BACKUP_READ_LISTS_MAX;
         let is_applicable = self.base.kind == BackupKind::Incremental
-            && files::usage(state, files::ALL).map_err(unreadable)?.files > scaled(BACKUP_LISTED_FILES_MAX, 2)
+            && is_large
             && notes.is_some_and(|notes| notes.files_missing == 0)
             && Damage::read(&self.source.scratch).is_none();
         let Some(mut added) = state.contents_added(self.base.until_index() + 1..=last).filter(|_| is_applicable) else {
@@ -336,9 +371,14 @@ impl Run<'_> {
     }
 
     /// Reads what the repository has.
-    fn prepare(&self, listed: &[Listed], added: Option<Vec<Content>>) -> Result<Before<'_>, BackupError> {
-        let mut known = Known::load(self.repository, &self.cache, listed, self.job.keys(), added)?;
+    fn prepare(&self, added: Option<Vec<Content>>) -> Result<Before<'_>, BackupError> {
+        let contents = &*self.survey.contents;
+        let manifests = (&contents.listed[..], &self.base.chain(contents)?[..]);
+        let mut known = Known::load(self.repository, &self.cache, manifests, self.job.keys(), added)?;
         known.damaged = Damage::read(&self.source.scratch).unwrap_or_default().paths;
+        for path in known.damaged.iter().filter(|_| self.repository.is_append_only()) {
+            known.unusable.extend(self.repository.place().size(path)?.map(|_| path.clone()));
+        }
         let journal = Journal::open(&self.source.scratch)?;
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
         let sender = Sender { source, repository, job, journal, meter, written: Mutex::default() };
@@ -346,10 +386,10 @@ impl Run<'_> {
     }
 
     /// Writes the snapshot, and sends the files that there are meanwhile: the one needs a processor, the others the target.
-    fn begin_full(&self, listed: &[Listed], outcome: &mut Outcome) -> Result<Before<'_>, BackupError> {
-        let mut before = self.prepare(listed, None)?;
+    fn begin_full(&self, outcome: &mut Outcome) -> Result<Before<'_>, BackupError> {
+        let mut before = self.prepare(None)?;
         before.known.look(self.repository)?;
-        let files = Files::look(self.source, (&self.base, &before.known))?.pieces;
+        let files = Files::look(self.source, &before.known)?.pieces;
         // People see how far the files are, and then how far the snapshot is.
         let are_files_sent = AtomicBool::new(false);
         let tell = |bytes| {
@@ -379,58 +419,28 @@ impl Run<'_> {
         let out = std::fs::File::create(&file).map_err(io())?;
         write_blob_list(std::io::BufWriter::new(out), lines).map_err(io())?;
         let mut hashed = send::Hashing::new(std::fs::File::open(&file).map_err(io())?);
-        let path = format!("blob-lists/{name}.zst");
+        let path = self.base.path(&format!("blob-lists/{name}.zst"));
         self.repository.place().put(&path, &mut hashed)?;
         let (size, blake3) = hashed.finish();
         Ok((Part { path, kind: PartKind::BlobList, size, blake3 }, file))
-    }
-
-    /// Parts settled and seen, nobody else there, manifest, settled and seen. `written` is what this run has stored.
-    fn commit(&self, manifest: &mut Manifest, written: &[(String, u64)]) -> Result<(), BackupError> {
-        self.meter.begin(Phase::Finishing, 0, 0);
-        let place = self.repository.place();
-        place.settle()?;
-        let parts: Vec<(&str, u64)> = written.iter().map(|(path, size)| (path.as_str(), *size)).collect();
-        seen::look_for(place, &parts, &self.meter)?;
-        let newest = self.repository.names()?.pop();
-        if newest.as_deref() != self.base.newest() {
-            return Err(BackupError::RepositoryChanged { newest: newest.unwrap_or_else(|| "none".to_owned()) });
-        }
-        let name = manifest.name();
-        let bytes = manifest
-            .signed_bytes(&self.source.signer)
-            .map_err(|error| BackupError::Manifest { name: name.clone(), error })?;
-        let path = manifest_path(&name);
-        place.put(&path, &mut &bytes[..])?;
-        place.settle()?;
-        let seen = seen::look_for(place, &[(&path, bytes.len() as u64)], &self.meter);
-        if matches!(seen, Err(BackupError::Unseen { .. })) && !self.repository.is_append_only() {
-            // What nobody finds is no backup; without this each further run would leave another.
-            let _ = place.remove(&path);
-        }
-        seen?;
-        self.cache.keep_manifest(&name, &bytes);
-        Ok(())
     }
 }
 
 const NOTHING_CHANGED: &str = "nothing changed since the last backup";
 
-fn unreadable(error: holdfast_core::view::ViewError) -> BackupError {
+pub(crate) fn unreadable(error: holdfast_core::view::ViewError) -> BackupError {
     BackupError::Part { path: "state".to_owned(), what: error.to_string() }
 }
 
 /// Where the log is after the record `index`.
 fn point_at(log: &LogReader, index: u64) -> Result<LogPoint, LogError> {
     let position = log.position_at(index)?;
+    let end = log.last_position();
     let at_ms = match log.first_index() <= index {
+        // Known without reading, so damage near the end does not matter.
+        true if end.index == index => end.hlc.unix_ms(),
         true => log.read_from(index)?.next().transpose()?.map_or(0, |entry| entry.unix_ms()),
         false => 0,
     };
     Ok(LogPoint { index, epoch: position.epoch, at_ms, chain: HEXLOWER.encode(&position.chain) })
-}
-
-/// The manifest that the next one goes on from.
-fn previous_of(listed: &Listed) -> Previous {
-    Previous { name: listed.name.clone(), blake3: listed.blake3.clone() }
 }

@@ -21,6 +21,8 @@ pub(crate) struct Notes {
     pub(crate) files_missing: u64,
     /// The first of them, for people.
     pub(crate) missing_names: Vec<String>,
+    /// Path and stored length of some of its files.
+    pub(crate) sample: Vec<(String, u64)>,
 }
 
 impl Notes {

@@ -1,4 +1,4 @@
-//! What a run stores: what it goes on from, the snapshot, the ranges of the log, the blobs that are not there yet. Must never
+//! What a run stores: the snapshot, the ranges of the log, the blobs that are not there yet. Must never
 //! choose a name that a manifest names already, unless it is the same content.
 
 use std::collections::{HashMap, HashSet};
@@ -14,140 +14,21 @@ use holdfast_store::projection::snapshot::{self, SnapshotInfo};
 use super::super::blob_list::read_blob_list;
 use super::super::error::BackupError;
 use super::super::manifest::{
-    BackupKind, BlobLine, Manifest, Part, PartKind, Previous, SnapshotRef, backup_name, encrypted_blob_path,
-    is_safe_path, log_path, recipients_tag,
+    BlobLine, Manifest, Part, PartKind, SnapshotRef, encrypted_blob_path, is_safe_path, log_path, recipients_tag,
 };
-use super::super::repository::{Cache, Listed, Repository, chain};
-use super::{Job, Source, previous_of};
-use crate::limits::BACKUP_EXTRA_BYTES_MAX;
-
-/// What a run goes on from.
-pub(super) struct Base {
-    pub(super) kind: BackupKind,
-    pub(super) reason: String,
-    /// The newest manifest, whatever it is.
-    pub(super) previous: Option<Previous>,
-    /// Of the newest manifest, when this node's history goes on from it.
-    until: Option<u64>,
-    /// The manifests that an incremental rests on.
-    chain: Vec<String>,
-}
-
-impl Base {
-    pub(super) fn until_index(&self) -> u64 {
-        self.until.unwrap_or(0)
-    }
-
-    /// The name of the newest manifest.
-    pub(super) fn newest(&self) -> Option<&str> {
-        self.previous.as_ref().map(|previous| previous.name.as_str())
-    }
-
-    /// The time in the name: names grow, even if a clock went back.
-    pub(super) fn started_ms(&self, now_ms: u64) -> u64 {
-        match self.newest().and_then(|newest| Some((newest, time_of(newest)?))) {
-            Some((newest, before)) if backup_name(now_ms, 0).get(..16) <= newest.get(..16) => {
-                before.max(now_ms).saturating_add(1_000)
-            }
-            _ => now_ms,
-        }
-    }
-}
-
-/// Decides what to do. `Err` within: nothing, and why.
-pub(super) fn decide(source: &Source, job: &Job, listed: &[Listed]) -> Result<Result<Base, String>, BackupError> {
-    let Some(newest) = listed.last() else {
-        return Ok(Ok(full("the repository is empty".to_owned(), None)));
-    };
-    let manifest = match &newest.manifest {
-        Ok(manifest) => manifest,
-        Err(error @ super::super::manifest::ManifestError::TooNew { .. }) => {
-            return Err(BackupError::Manifest { name: newest.name.clone(), error: error.clone() });
-        }
-        Err(error) => return Ok(Ok(full(format!("the newest manifest is not usable: {error}"), Some(newest)))),
-    };
-    let mut base = full("a full backup was asked for".to_owned(), Some(newest));
-    match goes_on(source, manifest)? {
-        GoesOn::Yes => base.until = Some(manifest.until.index),
-        GoesOn::Behind => {
-            return Ok(Err(format!("{}: its newest backup is {}", super::REPOSITORY_AHEAD, newest.name)));
-        }
-        GoesOn::No(why) => {
-            base.reason = why;
-            return Ok(Ok(base));
-        }
-    }
-    if job.kind == BackupKind::Full {
-        return Ok(Ok(base));
-    }
-    match may_rest_on(source, job, (listed, manifest)) {
-        Err(why) => base.reason = why,
-        Ok(chain) => {
-            base.kind = BackupKind::Incremental;
-            base.reason = format!("it goes on from {}", newest.name);
-            base.chain = chain;
-        }
-    }
-    Ok(Ok(base))
-}
-
-fn full(reason: String, newest: Option<&Listed>) -> Base {
-    Base { kind: BackupKind::Full, reason, previous: newest.map(previous_of), until: None, chain: Vec::new() }
-}
-
-/// The time in a backup's name, in Unix milliseconds.
-fn time_of(name: &str) -> Option<u64> {
-    let at = jiff::civil::DateTime::strptime("%Y%m%dT%H%M%SZ", name.get(..16)?).ok()?;
-    u64::try_from(at.to_zoned(jiff::tz::TimeZone::UTC).ok()?.timestamp().as_millisecond()).ok()
-}
-
-enum GoesOn {
-    Yes,
-    /// This node has not yet what the repository has.
-    Behind,
-    No(String),
-}
-
-/// Whether this node's history goes on from where a backup ends.
-fn goes_on(source: &Source, manifest: &Manifest) -> Result<GoesOn, BackupError> {
-    let no = |why: &str| Ok(GoesOn::No(why.to_owned()));
-    if manifest.cluster != HEXLOWER.encode(&source.facts.cluster) {
-        return no("the newest backup is one of another cluster");
-    }
-    let (until, applied) = (&manifest.until, source.projection.applied());
-    if until.index > applied.index {
-        // A restore begins an epoch of its own; a standby that is only late is in the same one or an earlier one.
-        let restored = applied.epoch > until.epoch;
-        return if restored { no("this history was restored to an earlier point") } else { Ok(GoesOn::Behind) };
-    }
-    if until.index + 1 < source.log.first_index() {
-        return no("the log that would join the newest backup was trimmed");
-    }
-    if HEXLOWER.encode(&source.log.position_at(until.index)?.chain) != until.chain {
-        return no("the newest backup is one of another history: the log went on differently from there");
-    }
-    Ok(GoesOn::Yes)
-}
-
-/// The chain that an incremental would rest on, or why it cannot.
-fn may_rest_on(source: &Source, job: &Job, (listed, newest): (&[Listed], &Manifest)) -> Result<Vec<String>, String> {
-    if newest.recipients != job.keys() {
-        return Err("the keys to encrypt for have changed".to_owned());
-    }
-    if newest.signer != source.signer.public_key() {
-        return Err("the newest backup was signed by another key".to_owned());
-    }
-    let found = chain(listed, &newest.name()).map_err(|error| error.to_string())?;
-    Ok(found.into_iter().map(|(item, _)| item.name.clone()).collect())
-}
+use super::super::repository::{Cache, Listed, Repository};
+use super::Source;
+use super::base::Base;
+use super::journal::Journal;
+use crate::limits::{BACKUP_EXTRA_BYTES_MAX, BACKUP_SAMPLED_FILES};
 
 /// Everything that manifests of the repository name.
-pub(super) struct Known {
-    parts: HashMap<String, Part>,
+pub(super) struct Known<'a> {
+    parts: HashMap<&'a str, &'a Part>,
     /// Blobs as they are stored for these recipients.
     blobs: HashMap<BlobHash, BlobLine>,
-    /// Which backups name them.
-    listed_in: HashMap<String, Vec<BlobHash>>,
+    /// Those of the backups that an incremental one depends on.
+    pub(super) in_chain: HashSet<BlobHash>,
     /// What the target has under `blobs/`, when it was asked: the lengths by path.
     there: Option<HashMap<String, u64>>,
     tag: Option<String>,
@@ -155,15 +36,17 @@ pub(super) struct Known {
     has_gaps: bool,
     /// Paths whose content on the target is known to be damaged.
     pub(super) damaged: HashSet<String>,
+    /// Those of them that cannot be replaced, because the target is append-only.
+    pub(super) unusable: HashSet<String>,
     /// If set, the repository has all files but these, and no blob list was read.
     added: Option<Vec<contents::Content>>,
 }
 
-impl Known {
+impl<'a> Known<'a> {
     pub(super) fn load(
         repository: &Repository,
         cache: &Cache,
-        listed: &[Listed],
+        (listed, chain): (&'a [Listed], &[&Manifest]),
         keys: Vec<String>,
         added: Option<Vec<contents::Content>>,
     ) -> Result<Self, BackupError> {
@@ -171,18 +54,20 @@ impl Known {
             added,
             parts: HashMap::new(),
             blobs: HashMap::new(),
-            listed_in: HashMap::new(),
+            in_chain: HashSet::new(),
+            unusable: HashSet::new(),
             there: None,
             damaged: HashSet::new(),
             tag: recipients_tag(&keys),
             has_gaps: listed.iter().any(|item| item.manifest.is_err()),
         };
-        for (item, manifest) in listed.iter().filter_map(|item| Some((item, item.manifest.as_ref().ok()?))) {
+        let chain: HashSet<*const Manifest> = chain.iter().map(|manifest| std::ptr::from_ref(*manifest)).collect();
+        for manifest in listed.iter().filter_map(|item| item.manifest.as_ref().ok()) {
             let same = manifest.recipients == keys;
             for part in &manifest.parts {
-                known.parts.insert(part.path.clone(), part.clone());
+                known.parts.insert(&part.path, part);
                 if part.kind == PartKind::BlobList && same && known.added.is_none() {
-                    known.blob_list(repository, cache, (&item.name, part))?;
+                    known.blob_list(repository, cache, (part, chain.contains(&std::ptr::from_ref(manifest))))?;
                 }
             }
         }
@@ -193,7 +78,7 @@ impl Known {
         &mut self,
         repository: &Repository,
         cache: &Cache,
-        (name, part): (&str, &Part),
+        (part, is_in_chain): (&Part, bool),
     ) -> Result<(), BackupError> {
         let file = match cache.blob_list(repository.place(), part) {
             Ok(file) => file,
@@ -210,14 +95,11 @@ impl Known {
             }
             Err(error) => return Err(error),
         };
-        let mut hashes = Vec::new();
         let read = read_blob_list(file, part.size, |blob| {
-            hashes.push(blob.hash);
+            self.in_chain.extend(is_in_chain.then_some(blob.hash));
             self.blobs.insert(blob.hash, blob.line);
         });
-        read.map_err(|what| BackupError::Part { path: part.path.clone(), what })?;
-        self.listed_in.insert(name.to_owned(), hashes);
-        Ok(())
+        read.map(drop).map_err(|what| BackupError::Part { path: part.path.clone(), what })
     }
 
     /// Asks the target which files it has. For a full: it looks whether all that is named is there, and that costs one listing.
@@ -235,9 +117,17 @@ impl Known {
         self.blobs.insert(hash, line);
     }
 
-    /// The blobs of the backups that an incremental rests on.
-    pub(super) fn in_chain(&self, base: &Base) -> HashSet<BlobHash> {
-        base.chain.iter().filter_map(|name| self.listed_in.get(name)).flatten().copied().collect()
+    /// Path and stored length of some of a backup's files, which the next run looks for. `lines` are those that it adds, and `earlier`
+    /// is the sample of the backup before. `seed` varies the choice.
+    pub(super) fn sample(&self, lines: &[BlobLine], earlier: Vec<(String, u64)>, seed: &str) -> Vec<(String, u64)> {
+        let (seed, all) = (blake3::hash(seed.as_bytes()), self.in_chain.iter().filter_map(|hash| self.blobs.get(hash)));
+        let mut files =
+            Vec::from_iter(all.chain(lines).filter_map(|line| Some((line.blob.parse::<BlobHash>().ok()?, line.size))));
+        let order =
+            |(hash, _): &(BlobHash, u64)| std::array::from_fn::<u8, 8, _>(|at| hash.0[at] ^ seed.as_bytes()[at]);
+        files.sort_unstable_by_key(order);
+        let chosen = files.iter().map(|(hash, size)| (self.blob_path(hash), *size));
+        chosen.chain(earlier.into_iter().filter(|_| self.added.is_some())).take(BACKUP_SAMPLED_FILES).collect()
     }
 
     /// Whether all is known that manifests name.
@@ -259,7 +149,10 @@ impl Known {
 
     /// A part that is stored already with this very content.
     fn same(&self, path: &str, size: u64, blake3: &str) -> Option<&Part> {
-        self.parts.get(path).filter(|part| part.size == size && part.blake3 == blake3 && !self.damaged.contains(path))
+        self.parts
+            .get(path)
+            .copied()
+            .filter(|part| part.size == size && part.blake3 == blake3 && !self.damaged.contains(path))
     }
 
     fn suffix(&self) -> &'static str {
@@ -302,8 +195,8 @@ pub(super) struct Files {
 
 impl Files {
     /// Sorts the files of the node's store and, in a cluster, those that other nodes hold.
-    pub(super) fn look(source: &Source, (base, known): (&Base, &Known)) -> Result<Self, BackupError> {
-        let in_chain = known.in_chain(base);
+    pub(super) fn look(source: &Source, known: &Known<'_>) -> Result<Self, BackupError> {
+        let in_chain = &known.in_chain;
         let mut new = std::collections::BTreeMap::new();
         if let Some(added) = &known.added {
             let blobs = added.iter().map(|content| (BlobHash(content.hash), content.bytes));
@@ -324,6 +217,9 @@ impl Files {
         let mut files = Self { pieces: Vec::new(), stored: Vec::new() };
         for (hash, bytes) in new {
             let path = known.blob_path(&hash);
+            if known.unusable.contains(&path) {
+                continue;
+            }
             let hex = hash.to_string();
             let is_usable = !known.damaged.contains(&path);
             let stored = known.blobs.get(&hash).filter(|_| is_usable);
@@ -372,13 +268,13 @@ pub(super) struct Plan {
 impl Plan {
     pub(super) fn new(
         source: &Source,
-        repository: &Repository,
-        (base, known): (&Base, &Known),
+        (repository, journal): (&Repository, &Journal),
+        (base, known): (&Base, &Known<'_>),
         Wanted { snapshot, last, name, with_extras }: Wanted<'_>,
     ) -> Result<Self, BackupError> {
         let mut plan =
             Self { pieces: Vec::new(), kept_parts: Vec::new(), known_blobs: Vec::new(), log_first: 0, snapshot: None };
-        let names = Names { repository, known, name };
+        let names = Names { repository, journal, base, known, name };
         plan.log_first = base.until_index() + 1;
         if let Some(dir) = &snapshot {
             let manifest = snapshot::read_manifest(dir)?;
@@ -391,7 +287,7 @@ impl Plan {
             plan.add_extras(source, &names)?;
         }
         plan.add_log(source, &names, last)?;
-        let files = Files::look(source, (base, known))?;
+        let files = Files::look(source, known)?;
         plan.pieces.extend(files.pieces);
         plan.known_blobs = files.stored;
         Ok(plan)
@@ -433,7 +329,7 @@ impl Plan {
             return Ok(());
         }
         for extra in &source.extras {
-            let path = format!("extras/{}/{}.age", names.name, extra.name);
+            let path = names.base.path(&format!("extras/{}/{}.age", names.name, extra.name));
             if !is_safe_path(&path) {
                 let what = "this is no name for a file in a backup".to_owned();
                 return Err(BackupError::Part { path: extra.name.clone(), what });
@@ -457,7 +353,7 @@ impl Plan {
         for (first, last, bytes) in ranges(&source.log, self.log_first, last) {
             // The chain hash at its end covers the whole range and all before it.
             let key = HEXLOWER.encode(&source.log.position_at(last)?.chain);
-            let path = names.free(&log_path(first, last), ".zst")?;
+            let path = names.log_part((first, last), &key)?;
             let piece =
                 Piece { path, kind: Some(PartKind::Log), content: Content::Log(first, last), bytes, key: Some(key) };
             self.pieces.push(piece);
@@ -472,32 +368,32 @@ type SnapshotFiles = Vec<(String, PartKind, (u64, String))>;
 /// Finds names that are free.
 struct Names<'a> {
     repository: &'a Repository,
-    known: &'a Known,
+    journal: &'a Journal,
+    base: &'a Base,
+    known: &'a Known<'a>,
     name: &'a str,
 }
 
 impl Names<'_> {
-    /// `base`, or, where that is taken by another content, with the backup's time in it.
-    fn free(&self, base: &str, extension: &str) -> Result<String, BackupError> {
-        let path = format!("{base}{}", self.known.suffix());
-        let mut taken = self.known.parts.contains_key(&path);
-        if self.repository.is_append_only() && !taken {
-            // What an unfinished run left cannot be replaced there.
-            taken = self.repository.place().size(&path)?.is_some();
-        }
-        if !taken {
+    /// The name of a log part; with the backup's time in it if a manifest, another writer or a failed run has taken the plain one.
+    fn log_part(&self, (first, last): (u64, u64), key: &str) -> Result<String, BackupError> {
+        let plain = self.base.path(&log_path(first, last));
+        let path = format!("{plain}{}", self.known.suffix());
+        let is_own = |size: u64| self.journal.find(&path, key).is_some_and(|stored| stored.size == size);
+        if !self.known.parts.contains_key(path.as_str()) && self.repository.place().size(&path)?.is_none_or(is_own) {
             return Ok(path);
         }
-        let (stem, time) = (base.trim_end_matches(extension), self.name.get(..16).unwrap_or_default());
-        Ok(format!("{stem}-{time}{extension}{}", self.known.suffix()))
+        let (stem, time) = (plain.trim_end_matches(".zst"), self.name.get(..16).unwrap_or_default());
+        Ok(format!("{stem}-{time}.zst{}", self.known.suffix()))
     }
 
     /// The folder of a snapshot: the plain one if nothing else is named there, and nothing is that cannot be replaced.
     fn snapshot_folder(&self, index: u64, files: &SnapshotFiles) -> Result<String, BackupError> {
-        let folder = format!("snapshots/{index:020}");
+        let folder = self.base.path(&format!("snapshots/{index:020}"));
         let mut taken = files.iter().any(|(file, _, (size, blake3))| {
             let path = format!("{folder}/{file}{}", self.known.suffix());
-            self.known.parts.get(&path).is_some_and(|part| part.size != *size || part.blake3 != *blake3)
+            self.known.unusable.contains(&path)
+                || self.known.parts.get(path.as_str()).is_some_and(|part| part.size != *size || part.blake3 != *blake3)
         });
         if self.repository.is_append_only() && self.known.tag.is_some() {
             taken |= !self.repository.place().list(&folder)?.is_empty();

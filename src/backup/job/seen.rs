@@ -7,6 +7,7 @@ use std::time::Duration;
 use holdfast_base::workers;
 
 use super::super::error::BackupError;
+use super::super::manifest::top_folder;
 use super::super::meter::Meter;
 use super::super::repository::Place;
 use crate::limits::BACKUP_WORKERS_MAX;
@@ -29,7 +30,7 @@ pub(super) fn look_for(place: &dyn Place, written: &[(&str, u64)], meter: &Meter
     if folders.len() > FOLDERS_MAX {
         folders.clear();
         for &(path, size) in written {
-            folders.entry(path.split('/').next().unwrap_or_default()).or_default().push((path, size));
+            folders.entry(top_folder(path)).or_default().push((path, size));
         }
     }
     let folders: Vec<_> = folders.into_iter().collect();

@@ -6,12 +6,14 @@ use std::collections::HashSet;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
 
 use holdfast_base::ops::durable_file::create_private_dir;
 
 use super::super::error::BackupError;
 use super::super::manifest::Part;
 use super::Place;
+use crate::target::Stored;
 
 /// The folder of copies of one repository.
 #[derive(Clone, Debug)]
@@ -35,9 +37,15 @@ impl Cache {
         Ok(cache)
     }
 
-    /// The copy of a manifest of this size.
-    pub(super) fn manifest(&self, name: &str, size: u64) -> Option<Vec<u8>> {
-        copy(&self.manifests.join(name), size)
+    /// The copy of a manifest, unless the stored file has another size or was changed later.
+    pub(super) fn manifest(&self, name: &str, file: &Stored) -> Option<Vec<u8>> {
+        let path = self.manifests.join(name);
+        let copied = fs::metadata(&path).ok()?.modified().ok()?.duration_since(UNIX_EPOCH).ok()?;
+        if copied.as_millis() < u128::from(file.stored_ms) {
+            // So that the copy is written again, with a new time.
+            drop(fs::remove_file(&path));
+        }
+        copy(&path, file.size)
     }
 
     /// The copy of a drill's report of this size.
@@ -46,7 +54,7 @@ impl Cache {
     }
 
     /// Keeps a copy. Best effort: without it the next run fetches.
-    pub(in super::super) fn keep_manifest(&self, name: &str, bytes: &[u8]) {
+    pub(super) fn keep_manifest(&self, name: &str, bytes: &[u8]) {
         keep(&self.manifests, name, bytes);
     }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::super::manifest::{BackupKind, Manifest, ManifestError};
+use super::super::manifest::{BackupKind, Manifest, ManifestError, PartKind, log_range};
 use super::Listed;
 
 /// Why a backup does not lead down to a full one.
@@ -101,7 +101,7 @@ impl std::error::Error for ChainError {}
 /// # Errors
 /// [`ChainError`] naming the first manifest that is not right.
 pub fn chain<'a>(listed: &'a [Listed], name: &str) -> Result<Vec<(&'a Listed, &'a Manifest)>, ChainError> {
-    let find = |name: &str| listed.binary_search_by(|one| one.name.as_str().cmp(name)).ok().map(|at| &listed[at]);
+    let find = |name: &str| find(listed, name).map(|at| &listed[at]);
     let mut item = find(name).ok_or_else(|| ChainError::NotFound(name.to_owned()))?;
     let mut found: Vec<(&Listed, &Manifest)> = Vec::new();
     loop {
@@ -113,23 +113,25 @@ pub fn chain<'a>(listed: &'a [Listed], name: &str) -> Result<Vec<(&'a Listed, &'
             joins((above, of), (item, manifest))?;
         }
         found.push((item, manifest));
+        check_log(manifest)?;
         if manifest.kind == BackupKind::Full {
-            check_full(manifest)?;
             found.reverse();
             return Ok(found);
         }
-        let of = item.name.clone();
-        let Some(previous) = &manifest.previous else {
-            return Err(ChainError::Missing { missing: "a full backup".to_owned(), of });
-        };
-        let below =
-            find(&previous.name).ok_or(ChainError::Missing { missing: previous.name.clone(), of: of.clone() })?;
+        let missing = |missing: &str| ChainError::Missing { missing: missing.to_owned(), of: item.name.clone() };
+        let previous = manifest.previous.as_ref().ok_or_else(|| missing("a full backup"))?;
+        let below = find(&previous.name).ok_or_else(|| missing(&previous.name))?;
         // Names grow along a chain: without this a forged one could go round for ever.
         if below.blake3 != previous.blake3 || below.name >= item.name {
-            return Err(ChainError::Exchanged { name: below.name.clone(), of });
+            return Err(ChainError::Exchanged { name: below.name.clone(), of: item.name.clone() });
         }
         item = below;
     }
+}
+
+/// The position of a backup in a listing.
+pub(crate) fn find(listed: &[Listed], name: &str) -> Option<usize> {
+    listed.binary_search_by(|one| one.name.as_str().cmp(name)).ok()
 }
 
 fn joins((above, of): (&Listed, &Manifest), (item, manifest): (&Listed, &Manifest)) -> Result<(), ChainError> {
@@ -149,6 +151,26 @@ fn joins((above, of): (&Listed, &Manifest), (item, manifest): (&Listed, &Manifes
         return Err(ChainError::Gap { name: above.name.clone(), wanted, found: of.log_first });
     }
     Ok(())
+}
+
+/// Checks that a manifest's log parts hold exactly the records that it adds. The writer, `verify` and restores all rely on this.
+pub(crate) fn check_log(manifest: &Manifest) -> Result<(), ChainError> {
+    let mut ranges = Vec::new();
+    for part in manifest.parts.iter().filter(|part| part.kind == PartKind::Log) {
+        ranges.push(log_range(&part.path).ok_or_else(|| ChainError::Unreadable {
+            name: manifest.name(),
+            error: ManifestError::Malformed(format!("{} is not the name of a log part", part.path)),
+        })?);
+    }
+    ranges.sort_unstable();
+    let (mut wanted, end) = (manifest.log_first, manifest.until.index.saturating_add(1));
+    for (found, last) in ranges.into_iter().chain([(end, end)]) {
+        if found != wanted {
+            return Err(ChainError::Gap { name: manifest.name(), wanted, found });
+        }
+        wanted = last.saturating_add(1);
+    }
+    if manifest.kind == BackupKind::Full { check_full(manifest) } else { Ok(()) }
 }
 
 /// A full has its snapshot, and the log from there up to where it restores.

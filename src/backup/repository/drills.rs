@@ -6,8 +6,8 @@ use std::collections::HashSet;
 use holdfast_base::workers;
 
 use super::super::drill::{DrillReport, ReportError, drill_path};
-use super::super::target::TargetError;
-use super::{Cache, Listed, Repository};
+use super::super::target::{Stored, TargetError};
+use super::{Cache, Listed, Place, Repository};
 use crate::limits::{BACKUP_DRILL_BYTES_MAX, BACKUP_WORKERS_MAX, DRILL_REPORTS_MAX};
 
 /// One report of a listing.
@@ -54,12 +54,43 @@ pub fn signers(listed: &[Listed]) -> HashSet<String> {
 pub(super) fn mark(listed: &mut [Listed], drills: &[Drill]) {
     let good = |drill: &Drill| {
         let report = drill.report.as_ref().ok().filter(|report| report.good)?;
-        Some((report.backup.clone(), drill.signer.clone()))
+        Some((super::chain::find(listed, &report.backup)?, drill.signer.clone()))
     };
-    let proven: HashSet<(String, String)> = drills.iter().filter_map(good).collect();
-    for item in listed.iter_mut().filter(|item| item.manifest.is_ok()) {
-        item.drilled = proven.contains(&(item.name.clone(), item.signer.clone()));
+    let proven: Vec<(usize, String)> = drills.iter().filter_map(good).collect();
+    listed.iter_mut().for_each(|item| item.drilled = false);
+    for (at, signer) in proven {
+        listed[at].drilled |= listed[at].manifest.is_ok() && listed[at].signer == signer;
     }
+}
+
+/// Reads the newest of the listed reports.
+pub(super) fn read(place: &dyn Place, stored: &[Stored], cache: Option<&Cache>) -> Result<Vec<Drill>, TargetError> {
+    let name = |path: &str| Some(path.strip_prefix("drills/")?.strip_suffix(".json")?.to_owned());
+    let mut found: Vec<_> = stored.iter().filter_map(|file| Some((name(&file.path)?, file.size))).collect();
+    found.drain(..found.len().saturating_sub(DRILL_REPORTS_MAX));
+    if let Some(cache) = cache {
+        cache.retain_drills(&found.iter().map(|(name, _)| name.as_str()).collect());
+    }
+    let read = workers::map(&found, BACKUP_WORKERS_MAX, |(name, size)| {
+        // A copy is signed as well: one that was spoilt is fetched again.
+        let copy = cache.and_then(|cache| cache.drill(name, *size)).map(|bytes| Drill::new(name, &bytes));
+        if let Some(copy) = copy.filter(|copy| copy.report.is_ok()) {
+            return Ok(Some(copy));
+        }
+        let bytes = match place.read(&drill_path(name), BACKUP_DRILL_BYTES_MAX) {
+            Ok(bytes) => bytes,
+            // Removed since it was listed.
+            Err(TargetError::NotFound(_)) => return Ok(None),
+            Err(TargetError::TooLarge { .. }) => Vec::new(),
+            Err(error) => return Err(error),
+        };
+        let drill = Drill::new(name, &bytes);
+        if let (Some(cache), Ok(_)) = (cache, &drill.report) {
+            cache.keep_drill(name, &bytes);
+        }
+        Ok(Some(drill))
+    })?;
+    Ok(read.into_iter().flatten().collect())
 }
 
 impl Repository {
@@ -68,33 +99,7 @@ impl Repository {
     /// # Errors
     /// [`TargetError`] when the target does not answer.
     pub fn drills(&self, cache: Option<&Cache>) -> Result<Vec<Drill>, TargetError> {
-        let stored = self.place.list("drills")?;
-        let name = |path: &str| Some(path.strip_prefix("drills/")?.strip_suffix(".json")?.to_owned());
-        let mut found: Vec<_> = stored.iter().filter_map(|file| Some((name(&file.path)?, file.size))).collect();
-        found.drain(..found.len().saturating_sub(DRILL_REPORTS_MAX));
-        if let Some(cache) = cache {
-            cache.retain_drills(&found.iter().map(|(name, _)| name.as_str()).collect());
-        }
-        let read = workers::map(&found, BACKUP_WORKERS_MAX, |(name, size)| {
-            // A copy is signed as well: one that was spoilt is fetched again.
-            let copy = cache.and_then(|cache| cache.drill(name, *size)).map(|bytes| Drill::new(name, &bytes));
-            if let Some(copy) = copy.filter(|copy| copy.report.is_ok()) {
-                return Ok(Some(copy));
-            }
-            let bytes = match self.place.read(&drill_path(name), BACKUP_DRILL_BYTES_MAX) {
-                Ok(bytes) => bytes,
-                // Removed since it was listed.
-                Err(TargetError::NotFound(_)) => return Ok(None),
-                Err(TargetError::TooLarge { .. }) => Vec::new(),
-                Err(error) => return Err(error),
-            };
-            let drill = Drill::new(name, &bytes);
-            if let (Some(cache), Ok(_)) = (cache, &drill.report) {
-                cache.keep_drill(name, &bytes);
-            }
-            Ok(Some(drill))
-        })?;
-        Ok(read.into_iter().flatten().collect())
+        read(self.place(), &self.place.list("drills")?, cache)
     }
 
     /// The bytes of a report as they lie there, whatever they are; `None` when there is no report of this name.

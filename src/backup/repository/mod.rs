@@ -2,27 +2,30 @@
 //! delete what a kept backup needs, and never take a part for good that was not read.
 
 mod cache;
-mod chain;
+pub(crate) mod chain;
+mod contents;
+pub(crate) mod decide;
 mod drills;
+pub(crate) mod histories;
+pub(crate) mod markers;
 mod place;
 mod prune;
 mod retention;
+pub(crate) mod survey;
 mod verify;
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
-use holdfast_base::workers;
-use holdfast_store::test_limits::scaled;
-
 use super::error::BackupError;
-use super::manifest::{Manifest, ManifestError, manifest_path};
+use super::manifest::{Manifest, ManifestError};
 use super::target::{Target, TargetError};
-use crate::limits::{BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_WORKERS_MAX};
 
 pub use cache::Cache;
 pub use chain::{ChainError, chain};
+pub use contents::Contents;
+pub(crate) use contents::Memory;
 pub use drills::{Drill, signers};
+pub use histories::{Histories, History, Span};
 pub use place::Place;
 pub use prune::{Keep, PruneOptions, PruneReport};
 pub use retention::{Candidate, Decision, Policy, Window, retention, windows};
@@ -56,23 +59,14 @@ impl Listed {
     }
 }
 
-/// Reads a manifest's bytes. Their limit grows with the number of parts that the repository holds.
-pub(crate) fn read_manifest(place: &dyn Place, name: &str) -> Result<Vec<u8>, TargetError> {
-    let (path, bytes_max) = (manifest_path(name), scaled(BACKUP_MANIFEST_BYTES_MAX as u64, 2 << 10) as usize);
-    match place.read(&path, bytes_max) {
-        Err(TargetError::TooLarge { .. }) => {
-            let parts = place.list("snapshots")?.len() + place.list("log")?.len() + place.list("extras")?.len();
-            place.read(&path, bytes_max + parts * BACKUP_MANIFEST_BYTES_PER_PART)
-        }
-        read => read,
-    }
-}
-
 /// A repository at a place.
 #[derive(Clone)]
 pub struct Repository {
     place: Arc<dyn Place>,
     append_only: bool,
+    /// The ID of the history that restores read; `None`: they choose.
+    history: Option<String>,
+    memory: Memory,
 }
 
 impl Repository {
@@ -86,7 +80,27 @@ impl Repository {
     /// The same on any place.
     #[must_use]
     pub fn on(place: Arc<dyn Place>, append_only: bool) -> Self {
-        Self { place, append_only }
+        Self { place, append_only, history: None, memory: Memory::default() }
+    }
+
+    /// The same repository, of which restores read only the history with this ID.
+    #[must_use]
+    pub fn in_history(self, history: Option<String>) -> Self {
+        Self { history: history.map(|id| id.trim().to_lowercase()).filter(|id| !id.is_empty()), ..self }
+    }
+
+    pub(crate) fn history(&self) -> Option<&str> {
+        self.history.as_deref()
+    }
+
+    /// The same repository, which goes on from what was read of it before.
+    pub(crate) fn with_memory(self, memory: Memory) -> Self {
+        Self { memory, ..self }
+    }
+
+    /// What it has now. Only what has changed since the last call is fetched.
+    pub(crate) fn contents(&self, cache: Option<&Cache>) -> Result<Arc<Contents>, TargetError> {
+        self.memory.refresh(self.place(), cache)
     }
 
     /// Where it lies.
@@ -106,15 +120,12 @@ impl Repository {
     /// # Errors
     /// [`TargetError`].
     pub fn names(&self) -> Result<Vec<String>, TargetError> {
-        Ok(self.stored_manifests()?.into_iter().map(|(name, _)| name).collect())
+        Ok(contents::names(&contents::manifest_files(self.place())?).map(str::to_owned).collect())
     }
 
-    fn stored_manifests(&self) -> Result<Vec<(String, u64)>, TargetError> {
-        let stored = self.place.list("manifests")?;
-        let name = |path: &str| Some(path.strip_prefix("manifests/")?.strip_suffix(".json")?.to_owned());
-        let mut found: Vec<_> = stored.iter().filter_map(|file| Some((name(&file.path)?, file.size))).collect();
-        found.sort();
-        Ok(found)
+    /// The newest `count` backups.
+    pub(crate) fn newest(&self, count: usize) -> Result<Vec<Listed>, TargetError> {
+        contents::newest(self.place(), count)
     }
 
     /// All backups, the oldest first, every manifest read and checked, with its pin and its drill. With a
@@ -131,66 +142,16 @@ impl Repository {
     /// # Errors
     /// As [`Repository::list`].
     pub fn list_with_drills(&self, cache: Option<&Cache>) -> Result<(Vec<Listed>, Vec<Drill>), TargetError> {
-        let mut listed = self.manifests(cache)?;
-        let (pins, drills) = (self.pins()?, self.drills(cache)?);
-        for item in &mut listed {
-            item.pinned = pins.contains(&item.name);
-        }
-        drills::mark(&mut listed, &drills);
-        Ok((listed, drills))
+        let contents = Arc::unwrap_or_clone(Memory::default().refresh(self.place(), cache)?);
+        Ok((contents.listed, contents.drills))
     }
 
-    /// The same without pins and drills: for a run every minute.
+    /// The same as [`Repository::list`].
     ///
     /// # Errors
     /// As [`Repository::list`].
     pub fn manifests(&self, cache: Option<&Cache>) -> Result<Vec<Listed>, TargetError> {
-        let names = self.stored_manifests()?;
-        if let Some(cache) = cache {
-            cache.retain(&names.iter().map(|(name, _)| name.as_str()).collect());
-        }
-        let newest = names.last().map(|(name, _)| name.clone());
-        let listed = workers::map(&names, BACKUP_WORKERS_MAX, |(name, size)| {
-            let copy = cache.filter(|_| newest.as_ref() != Some(name)).and_then(|cache| cache.manifest(name, *size));
-            // A copy that a power cut spoilt is none.
-            if let Some(copy) = copy.map(|bytes| Listed::new(name, &bytes)).filter(|copy| copy.manifest.is_ok()) {
-                return Ok(Some(copy));
-            }
-            let bytes = match read_manifest(self.place(), name) {
-                Ok(bytes) => bytes,
-                // Removed since it was listed.
-                Err(TargetError::NotFound(_)) => return Ok(None),
-                Err(TargetError::TooLarge { .. }) => Vec::new(),
-                Err(error) => return Err(error),
-            };
-            let listed = Listed::new(name, &bytes);
-            if let (Some(cache), Ok(_)) = (cache, &listed.manifest) {
-                cache.keep_manifest(name, &bytes);
-            }
-            Ok(Some(listed))
-        })?;
-        Ok(listed.into_iter().flatten().collect())
-    }
-
-    /// A digest of all that [`Repository::list_with_drills`] fetches with a complete cache. It parses no manifest.
-    pub(crate) fn listing_digest(&self) -> Result<blake3::Hash, TargetError> {
-        let (manifests, mut hasher) = (self.stored_manifests()?, blake3::Hasher::new());
-        if let Some((newest, _)) = manifests.last() {
-            match read_manifest(self.place(), newest) {
-                Err(TargetError::NotFound(_) | TargetError::TooLarge { .. }) => {}
-                bytes => _ = hasher.update(&bytes?),
-            }
-        }
-        let others = self.place.list("pins")?.into_iter().chain(self.place.list("drills")?);
-        for (path, size) in others.map(|file| (file.path, file.size)).chain(manifests) {
-            hasher.update(path.as_bytes()).update(&size.to_le_bytes());
-        }
-        Ok(hasher.finalize())
-    }
-
-    fn pins(&self) -> Result<HashSet<String>, TargetError> {
-        let stored = self.place.list("pins")?;
-        Ok(stored.iter().filter_map(|file| Some(file.path.strip_prefix("pins/")?.to_owned())).collect())
+        self.list(cache)
     }
 
     /// Pins a backup: retention keeps it and what it rests on.
@@ -198,11 +159,20 @@ impl Repository {
     /// # Errors
     /// [`ChainError::NotFound`]; [`BackupError::Target`].
     pub fn pin(&self, name: &str) -> Result<(), BackupError> {
-        if self.place.size(&manifest_path(name))?.is_none() {
+        if !self.names()?.iter().any(|known| known == name) {
             return Err(ChainError::NotFound(name.to_owned()).into());
         }
-        // Only the name counts; but nginx takes no empty file.
-        self.place.put(&format!("pins/{name}"), &mut &b"pinned\n"[..])?;
+        // Not empty, as nginx takes no empty file.
+        self.put_pin(name, b"pinned\n")
+    }
+
+    /// Pins a backup for the last-copy guard, which also removes that pin. Earlier versions, and pruning without a server, respect it.
+    pub(crate) fn pin_last_copy(&self, name: &str) -> Result<(), BackupError> {
+        self.put_pin(name, contents::GUARD_PIN)
+    }
+
+    fn put_pin(&self, name: &str, mut content: &[u8]) -> Result<(), BackupError> {
+        self.place.put(&format!("pins/{name}"), &mut content)?;
         Ok(self.place.settle()?)
     }
 

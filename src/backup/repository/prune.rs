@@ -7,12 +7,14 @@ use holdfast_base::workers;
 use jiff::tz::TimeZone;
 
 use super::super::error::BackupError;
-use super::super::manifest::{Manifest, PartKind, manifest_path};
+use super::super::manifest::{Manifest, PartKind, split_history};
 use super::super::meter::{Meter, Phase, Watch};
 use super::super::target::TargetError;
-use super::retention::{APPEND_ONLY, Candidate, Decision, Policy, retention, windows};
+use super::decide::reason_to_keep;
+use super::retention::{Decision, Policy};
+use super::survey::{Survey, Verdict};
 use super::verify::PART_FOLDERS;
-use super::{Listed, Repository, chain};
+use super::{Contents, Histories, Listed, Repository, chain};
 use crate::limits::{BACKUP_ORPHAN_HOURS, BACKUP_WORKERS_MAX};
 
 /// Which backups stay.
@@ -55,16 +57,50 @@ pub struct PruneReport {
 }
 
 impl Repository {
-    /// Removes the backups that `options` let go, with the parts that nobody needs any more, and parts of interrupted runs
+    /// Prunes without a server, each history by itself. Removes the backups that `options` let go, with the parts that nobody needs any more, and parts of interrupted runs
     /// that are older than a day. On an append-only target it only says so, when days are kept; by counts nothing goes there. No
     /// backup may be written meanwhile.
     ///
     /// # Errors
     /// [`BackupError`]; what was not removed goes the next time.
     pub fn prune(&self, options: &PruneOptions, watch: Watch<'_>) -> Result<PruneReport, BackupError> {
-        let meter = Meter::new(watch);
-        let listed = self.list(None)?;
-        let decisions = self.decide(&listed, options);
+        let contents = Contents::read(self.place())?;
+        let decisions = self.decide_alone(&contents.listed, &contents.histories, options);
+        self.carry_out(&contents, (decisions, &|_| true), options, watch)
+    }
+
+    /// Prunes for a server: only what has passed the last-copy guard goes.
+    pub(crate) fn prune_for(
+        &self,
+        survey: &Survey,
+        options: &PruneOptions,
+        watch: Watch<'_>,
+    ) -> Result<PruneReport, BackupError> {
+        let (contents, is_unconfirmed) = (&survey.contents, survey.is_unconfirmed());
+        if !(options.dry_run || is_unconfirmed || self.is_append_only()) {
+            let is_released = |at: &usize| contents.has_guard_pin(*at) && reason_to_keep(survey, *at, false).is_none();
+            (0..contents.listed.len()).filter(is_released).try_for_each(|at| self.unpin(&contents.listed[at].name))?;
+        }
+        let own = survey.with(Verdict::Own).filter(|at| survey.is_since_restore(*at));
+        let folders: HashSet<&str> = own.filter_map(|at| contents.histories.of_backup(at)?.folder.as_deref()).collect();
+        // The original server may be about to use any other file.
+        let is_ours = |path: &str| !is_unconfirmed || split_history(path).0.is_some_and(|id| folders.contains(id));
+        self.carry_out(contents, (self.decide_for(survey, options), &is_ours), options, watch)
+    }
+
+    /// What [`prune`](Self::prune) does with each backup of a listing, if no admin has given up a history.
+    #[must_use]
+    pub fn decide(&self, listed: &[Listed], options: &PruneOptions) -> Vec<Decision> {
+        self.decide_alone(listed, &Histories::of(listed, &[]), options)
+    }
+
+    fn carry_out(
+        &self,
+        contents: &Contents,
+        (decisions, may_remove): (Vec<Decision>, &dyn Fn(&str) -> bool),
+        options: &PruneOptions,
+        watch: Watch<'_>,
+    ) -> Result<PruneReport, BackupError> {
         let mut report = PruneReport { decisions, append_only: self.is_append_only(), ..PruneReport::default() };
         if self.is_append_only() && matches!(options.keep, Keep::Counts(_)) {
             let note =
@@ -72,48 +108,28 @@ impl Repository {
             report.notes.push(note.to_owned());
             return Ok(report);
         }
-        let kept: HashSet<&str> =
-            report.decisions.iter().filter(|decision| decision.keep).map(|decision| decision.name.as_str()).collect();
-        let going: Vec<&Listed> = listed.iter().filter(|item| !kept.contains(item.name.as_str())).collect();
-        let staying: Vec<&Listed> = listed.iter().filter(|item| kept.contains(item.name.as_str())).collect();
-        let parts = self.unneeded(&staying, &going, (options.now_ms, &mut report.notes))?;
+        let (staying, going): (Vec<usize>, Vec<usize>) =
+            (0..contents.listed.len()).partition(|at| report.decisions[*at].keep);
+        let mut parts = self.unneeded(contents, (&staying, &going), (options.now_ms, &mut report.notes))?;
+        parts.retain(|path, _| may_remove(path));
         report.bytes = parts.values().sum();
         report.parts = parts.into_keys().collect();
         if options.dry_run || self.is_append_only() {
             return Ok(report);
         }
-        self.remove_all(&going, &report.parts, &meter)?;
+        let manifests = Vec::from_iter(going.iter().map(|at| contents.path(*at)));
+        self.remove_all(&manifests, &report.parts, &Meter::new(watch))?;
         report.done = true;
         Ok(report)
     }
 
-    /// What [`prune`](Self::prune) does with each backup of a listing.
-    #[must_use]
-    pub fn decide(&self, listed: &[Listed], options: &PruneOptions) -> Vec<Decision> {
-        let candidates: Vec<Candidate> = listed.iter().map(Candidate::from).collect();
-        let mut decisions = match &options.keep {
-            Keep::Counts(policy) => retention(&candidates, policy, &options.zone),
-            Keep::Days(days) => {
-                let windows = windows(&candidates, *days).into_iter();
-                return windows.map(|window| window.decide(options.now_ms, &options.zone)).collect();
-            }
-        };
-        if self.is_append_only() {
-            for decision in decisions.iter_mut().filter(|decision| !decision.keep) {
-                (decision.keep, decision.why) = (true, vec![APPEND_ONLY]);
-                "the target is append-only".clone_into(&mut decision.reason);
-            }
-        }
-        decisions
-    }
-
     /// The manifests, then what only they needed.
-    fn remove_all(&self, going: &[&Listed], parts: &[String], meter: &Meter<'_>) -> Result<(), BackupError> {
-        meter.begin(Phase::Removing, 0, (going.len() + parts.len()) as u64);
+    fn remove_all(&self, manifests: &[&str], parts: &[String], meter: &Meter<'_>) -> Result<(), BackupError> {
+        meter.begin(Phase::Removing, 0, (manifests.len() + parts.len()) as u64);
         // The newest first: an interruption never leaves one without what it rests on.
-        for item in going.iter().rev() {
+        for path in manifests.iter().rev() {
             meter.check()?;
-            self.place().remove(&manifest_path(&item.name))?;
+            self.place().remove(path)?;
             meter.part(0);
         }
         self.place().settle()?;
@@ -129,10 +145,12 @@ impl Repository {
     /// The parts that may go, with their sizes.
     fn unneeded(
         &self,
-        staying: &[&Listed],
-        going: &[&Listed],
+        contents: &Contents,
+        (staying, going): (&[usize], &[usize]),
         (now_ms, notes): (u64, &mut Vec<String>),
     ) -> Result<BTreeMap<String, u64>, BackupError> {
+        let broken = staying.iter().find(|at| !contents.histories.links[**at].is_whole);
+        let [staying, going] = [staying, going].map(|all| Vec::from_iter(all.iter().map(|at| &contents.listed[*at])));
         if staying.is_empty() {
             notes.push("no part is removed: there is no backup here at all, which may be a mistake".to_owned());
             return Ok(BTreeMap::new());
@@ -145,14 +163,13 @@ impl Repository {
             return Ok(BTreeMap::new());
         }
         // A manifest that was lost may be found again: what it needs is not taken away meanwhile.
-        let kept: Vec<Listed> = staying.iter().map(|item| (*item).clone()).collect();
-        if let Some(error) = kept.iter().find_map(|item| chain(&kept, &item.name).err()) {
+        if let Some(error) = broken.and_then(|at| chain(&contents.listed, &contents.listed[*at].name).err()) {
             notes.push(format!("no part is removed: {error}"));
             return Ok(BTreeMap::new());
         }
-        let Some(needed) = self.named_by(staying, notes)? else { return Ok(BTreeMap::new()) };
+        let Some(needed) = self.named_by(&staying, notes)? else { return Ok(BTreeMap::new()) };
         // What is damaged of those that go need not be known: it is an orphan then.
-        let named = self.named_by(going, &mut Vec::new())?.unwrap_or_default();
+        let named = self.named_by(&going, &mut Vec::new())?.unwrap_or_default();
         let old = now_ms.saturating_sub(BACKUP_ORPHAN_HOURS * 3_600_000);
         let mut found = BTreeMap::new();
         for folder in PART_FOLDERS {

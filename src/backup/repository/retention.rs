@@ -66,14 +66,15 @@ pub struct Decision {
     /// Why, for people.
     pub reason: String,
     /// Why it stays, for programs, each code once: `newest`, `drilled`, `pinned`, `unreadable`, `last`, `hourly`, `daily`, `weekly`,
-    /// `monthly`, `needed_by`, `too_young`, `append_only`. Empty when it goes.
+    /// `monthly`, `needed_by`, `too_young`, `append_only`; and on a server `last_copy`, `held`, `other_history`,
+    /// `other_installation`, `ahead`. Empty when it goes.
     pub why: Vec<&'static str>,
 }
 
 /// It is the newest backup.
 const NEWEST: &str = "newest";
 /// Another one that stays rests on it.
-const NEEDED_BY: &str = "needed_by";
+pub(super) const NEEDED_BY: &str = "needed_by";
 /// The target keeps days, and they are not over.
 const TOO_YOUNG: &str = "too_young";
 /// Nothing is ever removed from the target by us.

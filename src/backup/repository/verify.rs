@@ -9,14 +9,14 @@ use holdfast_base::workers;
 
 use super::super::blob_list::read_blob_list;
 use super::super::error::BackupError;
-use super::super::manifest::{Manifest, Part, PartKind, manifest_path};
+use super::super::manifest::{BackupKind, HISTORIES, Manifest, Part, PartKind, manifest_path};
 use super::super::meter::{Meter, Phase, Watch};
 use super::super::target::TargetError;
-use super::{ChainError, Listed, Repository, chain};
+use super::{ChainError, Contents, Listed, Repository, chain};
 use crate::limits::{BACKUP_WORKERS_MAX, BLOB_CHUNK_BYTES};
 
 /// The folders of parts.
-pub(super) const PART_FOLDERS: [&str; 5] = ["snapshots", "log", "blobs", "blob-lists", "extras"];
+pub(super) const PART_FOLDERS: [&str; 6] = ["snapshots", "log", "blobs", "blob-lists", "extras", HISTORIES];
 
 /// What is wrong with a file of a repository.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
@@ -107,8 +107,8 @@ struct Scope {
     /// The manifests that name a part.
     named_by: HashMap<Key, BTreeSet<String>>,
     findings: BTreeMap<Key, Finding>,
-    /// The chain of each backup, by its name.
-    chains: BTreeMap<String, Vec<String>>,
+    /// The backups to read, each with the one that it depends on.
+    chains: BTreeMap<String, Option<String>>,
 }
 
 impl Repository {
@@ -120,17 +120,18 @@ impl Repository {
     pub fn verify(&self, names: Option<&[String]>, watch: Watch<'_>) -> Result<VerifyReport, BackupError> {
         let begun = Instant::now();
         let meter = Meter::new(watch);
-        let listed = self.list(None)?;
+        let contents = Contents::read(self.place())?;
+        let listed = &contents.listed;
         let chosen: Vec<String> = match names {
             Some(names) => names.to_vec(),
             None => listed.iter().map(|item| item.name.clone()).collect(),
         };
         let mut scope = Scope::default();
         for name in &chosen {
-            scope.add_chain(&listed, name)?;
+            scope.add_chain(&contents, name)?;
         }
         let manifests_good = scope.findings.is_empty();
-        self.add_parts(&mut scope, &listed, &meter)?;
+        self.add_parts(&mut scope, listed, &meter)?;
         let lists_good = scope.findings.len();
         let wanted: Vec<&Wanted> = scope.wanted.values().collect();
         meter.begin(Phase::Verifying, wanted.iter().map(|part| part.size).sum(), wanted.len() as u64);
@@ -147,7 +148,7 @@ impl Repository {
             scope.find(key, found);
         }
         if names.is_none() && manifests_good && lists_good == 0 {
-            report.unknown = self.unknown(&scope, &listed)?;
+            report.unknown = self.unknown(&scope, &contents)?;
         }
         scope.judge(&chosen, &mut report);
         report.duration_ms = begun.elapsed().as_millis() as u64;
@@ -156,10 +157,9 @@ impl Repository {
 
     /// Reads the blob lists of the chosen manifests, and adds their parts and blobs to what is to be read.
     fn add_parts(&self, scope: &mut Scope, listed: &[Listed], meter: &Meter<'_>) -> Result<(), BackupError> {
-        let names: BTreeSet<String> = scope.chains.values().flatten().cloned().collect();
         let manifests: Vec<&Manifest> = listed
             .iter()
-            .filter(|item| names.contains(&item.name))
+            .filter(|item| scope.chains.contains_key(&item.name))
             .filter_map(|item| item.manifest.as_ref().ok())
             .collect();
         for manifest in manifests {
@@ -249,16 +249,16 @@ impl Repository {
         Ok((found.size, Some(wrong)))
     }
 
-    fn unknown(&self, scope: &Scope, listed: &[Listed]) -> Result<Vec<String>, BackupError> {
+    fn unknown(&self, scope: &Scope, contents: &Contents) -> Result<Vec<String>, BackupError> {
         let mut unknown = Vec::new();
         let named: BTreeSet<&str> = scope.wanted.keys().map(|(path, _)| path.as_str()).collect();
         for folder in PART_FOLDERS {
             let stored = self.place().list(folder)?;
             unknown.extend(stored.into_iter().map(|file| file.path).filter(|path| !named.contains(path.as_str())));
         }
-        let manifests: BTreeSet<String> = listed.iter().map(|item| manifest_path(&item.name)).collect();
+        let manifests: BTreeSet<&str> = (0..contents.listed.len()).map(|at| contents.path(at)).collect();
         let stored = self.place().list("manifests")?;
-        unknown.extend(stored.into_iter().map(|file| file.path).filter(|path| !manifests.contains(path)));
+        unknown.extend(stored.into_iter().map(|file| file.path).filter(|path| !manifests.contains(path.as_str())));
         Ok(unknown)
     }
 }
@@ -304,11 +304,21 @@ impl Scope {
     }
 
     /// Adds a backup and what it rests on; of a broken chain as much as can be had.
-    fn add_chain(&mut self, listed: &[Listed], name: &str) -> Result<(), BackupError> {
-        match chain(listed, name) {
-            Ok(found) => {
-                self.chains.insert(name.to_owned(), found.iter().map(|(item, _)| item.name.clone()).collect());
+    fn add_chain(&mut self, contents: &Contents, name: &str) -> Result<(), BackupError> {
+        let links = &contents.histories.links;
+        let mut next = contents.find(name).filter(|at| links[*at].is_whole);
+        if next.is_some() {
+            // Only down to a backup that is known, or a long chain would cost its square.
+            while let Some(at) = next.filter(|at| !self.chains.contains_key(&contents.listed[*at].name)) {
+                next = links[at]
+                    .ancestor
+                    .filter(|_| contents.manifest(at).is_some_and(|one| one.kind != BackupKind::Full));
+                self.chains.insert(contents.listed[at].name.clone(), next.map(|at| contents.listed[at].name.clone()));
             }
+            return Ok(());
+        }
+        match chain(&contents.listed, name) {
+            Ok(_) => drop(self.chains.insert(name.to_owned(), None)),
             Err(error @ ChainError::NotFound(_)) => return Err(error.into()),
             Err(error) => {
                 let at = match &error {
@@ -324,7 +334,7 @@ impl Scope {
                 let key = (manifest_path(&at), String::new());
                 self.named_by.entry(key.clone()).or_default().insert(name.to_owned());
                 self.find(key, Wrong::Manifest { code: error.code(), why: error.to_string() });
-                self.chains.insert(name.to_owned(), vec![name.to_owned()]);
+                self.chains.insert(name.to_owned(), None);
             }
         }
         Ok(())
@@ -334,13 +344,15 @@ impl Scope {
     fn judge(mut self, chosen: &[String], report: &mut VerifyReport) {
         let mut bad = BTreeSet::new();
         for (key, finding) in &mut self.findings {
-            let hit = self.named_by.get(key);
-            for (name, chain) in &self.chains {
-                if hit.is_some_and(|hit| chain.iter().any(|one| hit.contains(one))) {
-                    finding.backups.push(name.clone());
-                    bad.insert(name.clone());
+            let mut hit = self.named_by.get(key).cloned().unwrap_or_default();
+            // In the order of their names, so each comes after the one that it depends on.
+            for (name, below) in &self.chains {
+                if below.as_ref().is_some_and(|below| hit.contains(below)) {
+                    hit.insert(name.clone());
                 }
             }
+            finding.backups = chosen.iter().filter(|name| hit.contains(*name)).cloned().collect();
+            bad.extend(hit);
         }
         report.backups = chosen.to_vec();
         report.good = chosen.iter().filter(|name| !bad.contains(*name)).cloned().collect();

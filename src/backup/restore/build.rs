@@ -18,7 +18,7 @@ use super::fetch::{Source, StoredFile, WantedBlob};
 use super::plan::Plan;
 use super::resume;
 use crate::limits;
-use crate::manifest::{Part, PartKind};
+use crate::manifest::{Part, PartKind, split_history};
 
 /// One file to be made.
 struct Job {
@@ -113,7 +113,7 @@ fn plain_name(path: &str) -> &str {
 
 /// Where an additional file of the node belongs: its certificates and its configuration, nothing else.
 fn place_of_extra(path: &str) -> Option<PathBuf> {
-    let (_, inner) = path.strip_prefix("extras/")?.split_once('/')?;
+    let (_, inner) = split_history(path).1.strip_prefix("extras/")?.split_once('/')?;
     let inner = inner.strip_suffix(".age").unwrap_or(inner);
     let known = inner == "holdfast.toml" || inner.strip_prefix("tls/").is_some_and(|name| !name.contains('/'));
     known.then(|| PathBuf::from(inner))

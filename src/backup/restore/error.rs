@@ -29,6 +29,17 @@ pub enum RestoreError {
     NoBackups,
     /// There is none of that name.
     UnknownBackup(String),
+    /// There is no history with that ID.
+    UnknownHistory(String),
+    /// These histories all cover the moment.
+    Ambiguous(Vec<String>),
+    /// What is asked for lies between two backups whose logs do not join.
+    NotCovered {
+        /// The last moment before it that can be restored.
+        before: String,
+        /// The first one after it.
+        after: String,
+    },
     /// What is asked for is older than the oldest backup that is kept.
     BeforeFirst(String),
     /// What is asked for is newer than the newest backup.
@@ -151,6 +162,9 @@ impl RestoreError {
             Self::Manifest { cause, .. } => cause.code(),
             Self::NoBackups => "no_backups",
             Self::UnknownBackup(_) => "backup_not_found",
+            Self::UnknownHistory(_) => "history_not_found",
+            Self::Ambiguous(_) => "history_ambiguous",
+            Self::NotCovered { .. } => "moment_not_covered",
             Self::BeforeFirst(_) => "before_first_backup",
             Self::BeyondLast { .. } => "beyond_last_backup",
             Self::ManifestMissing(_) => "manifest_missing",
@@ -203,11 +217,14 @@ impl RestoreError {
             | Self::PartLength { .. }
             | Self::PartDamaged { .. }
             | Self::Gap { .. } => "use another copy of the repository, or an earlier backup with --backup NAME",
-            Self::UnknownBackup(_) | Self::BeforeFirst(_) | Self::BeyondLast { .. } => {
-                "`holdfast restore --from … --list` tells what there is"
-            }
+            Self::Ambiguous(_) => "choose one with --history ID; --list shows them",
+            Self::UnknownHistory(_)
+            | Self::NotCovered { .. }
+            | Self::UnknownBackup(_)
+            | Self::BeforeFirst(_)
+            | Self::BeyondLast { .. } => "`holdfast restore --from … --list` tells what there is",
             Self::NoRoom { .. } => "make room, or restore to another disk",
-            Self::HistoryUnknown => "say who must have signed the backup",
+            Self::HistoryUnknown => "give the signer with --signer; `holdfast backup status` shows it",
             _ => "",
         }
     }
@@ -215,23 +232,6 @@ impl RestoreError {
     /// Whether one stored file, such as an attachment, is missing or damaged.
     pub(super) fn is_of_a_file(&self) -> bool {
         matches!(self, Self::PartMissing(path) | Self::PartLength { path, .. } | Self::PartDamaged { path, .. } if path.starts_with("blobs/"))
-    }
-
-    /// Whether a manifest is not what was stored, so that an earlier backup may lead where this one does not.
-    pub(super) const fn is_damaged_manifest(&self) -> bool {
-        match self {
-            Self::Manifest { cause, .. } => !matches!(cause, ManifestError::WrongSigner { .. }),
-            Self::ManifestMissing(_) | Self::ManifestExchanged { .. } => true,
-            _ => false,
-        }
-    }
-
-    /// The same error, telling of a backup that is whole.
-    pub(super) fn with_whole(mut self, found: Option<String>) -> Self {
-        if let Self::Manifest { whole, .. } = &mut self {
-            *whole = found;
-        }
-        self
     }
 
     pub(crate) fn io(op: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Self {
@@ -254,6 +254,11 @@ impl fmt::Display for RestoreError {
             }
             Self::NoBackups => f.write_str("there is no backup here"),
             Self::UnknownBackup(name) => write!(f, "there is no backup {name:?} here"),
+            Self::UnknownHistory(id) => write!(f, "there is no history {id:?} here"),
+            Self::Ambiguous(histories) => write!(f, "more than one history covers that moment: {}", histories.join("; ")),
+            Self::NotCovered { before, after } => {
+                write!(f, "no backup that is kept covers that moment; the nearest are {before} and {after}")
+            }
             Self::BeforeFirst(what) => write!(f, "{what} is older than the oldest backup that is kept"),
             Self::BeyondLast { wanted, last } => {
                 write!(f, "record {wanted} is not in a backup yet: the newest one ends with record {last}")

@@ -33,10 +33,10 @@ impl RestoreEstimate {
         Self { duration_ms: scaled.unwrap_or(assumed), measured: scaled.is_some() }
     }
 
-    /// For the newest backup; `None` if there is none, or its chain is broken.
-    pub(crate) fn of_newest(listed: &[Listed], drill: Option<&DrillReport>) -> Option<Self> {
+    /// For one backup; `None` if its chain is broken.
+    pub(crate) fn of(listed: &[Listed], name: &str, drill: Option<&DrillReport>) -> Option<Self> {
         let (mut bytes, mut file_bytes) = (0, 0);
-        for (_, manifest) in chain(listed, &listed.last()?.name).ok()? {
+        for (_, manifest) in chain(listed, name).ok()? {
             bytes += manifest.parts.iter().map(|part| part.size).sum::<u64>();
             file_bytes += manifest.blob_bytes;
         }

@@ -15,7 +15,7 @@ use super::plan::Plan;
 use crate::blob_list::{ListedBlob, read_blob_list};
 use crate::crypt::{CryptError, Identity, decrypt};
 use crate::limits;
-use crate::manifest::{Part, PartKind, encrypted_blob_path, recipients_tag};
+use crate::manifest::{Part, PartKind, encrypted_blob_path, recipients_tag, top_folder};
 use crate::repository::Place;
 
 /// How far a restore is.
@@ -62,6 +62,8 @@ pub struct Source<'a> {
     has_failed: AtomicBool,
     /// The files that were missing or damaged and are left out; `None`: such a file ends the work.
     pub(super) skipped: Option<parking_lot::Mutex<BTreeSet<BlobHash>>>,
+    /// The ID of the history to read; `None`: it is chosen by the moment.
+    pub(crate) history: Option<&'a str>,
     done: AtomicU64,
     total: AtomicU64,
 }
@@ -75,7 +77,17 @@ impl<'a> Source<'a> {
         (tell, cancel): (Tell<'a>, &'a CancellationToken),
     ) -> Self {
         let (done, total) = (AtomicU64::new(0), AtomicU64::new(0));
-        Self { place, keys, cancel, tell, has_failed: AtomicBool::new(false), skipped: None, done, total }
+        Self {
+            place,
+            keys,
+            cancel,
+            tell,
+            has_failed: AtomicBool::new(false),
+            skipped: None,
+            history: None,
+            done,
+            total,
+        }
     }
 
     /// Says how many bytes there are to read.
@@ -324,7 +336,7 @@ pub(super) fn compare_lengths(source: &Source<'_>, plan: &Plan, blobs: &[WantedB
         .map(|part| (part.path.clone(), part.size))
         .chain(blobs.iter().map(|blob| (blob.path(), blob.size)))
         .collect();
-    let folders: BTreeSet<&str> = wanted.iter().filter_map(|(path, _)| path.split('/').next()).collect();
+    let folders: BTreeSet<&str> = wanted.iter().map(|(path, _)| top_folder(path)).collect();
     let mut there = BTreeMap::new();
     for folder in folders {
         source.go_on()?;

@@ -1,5 +1,5 @@
 //! Messages out of a backup into the running system, "as of five past two". The backup's state is made in a scratch directory; what differs
-//! becomes commands like any other. Must never propose text that is not of this node's own history, and never show text to the admin who
+//! becomes commands like any other. Must never propose text that is not of this installation, and never show text to the admin who
 //! asks for it.
 
 use std::collections::BTreeSet;
@@ -156,23 +156,24 @@ pub fn put_back(
 fn check(source: &Source<'_>, options: &LiveOptions) -> Result<Checked, RestoreError> {
     source.enter(Stage::Checking)?;
     let moment = Moment::Time(options.as_of_ms);
-    let plan = Catalogue::list(source.place, options.signer.as_deref())?.plan(&moment)?;
-    if plan.base().cluster != data_encoding::HEXLOWER.encode(&options.cluster) {
-        return Err(RestoreError::OtherHistory);
-    }
+    let cluster = data_encoding::HEXLOWER.encode(&options.cluster);
+    let catalogue = Catalogue::list(source.place, options.signer.as_deref())?;
+    let plan = catalogue.within(options.repository.history(), Some(cluster)).plan(&moment)?;
     let bytes = fetch::compare_lengths(source, &plan, &[])?;
     try_keys(source, &plan)?;
     source.set_total(bytes + source.bytes_done());
     Ok(Checked { plan, blobs: Vec::new(), bytes })
 }
 
-/// The texts must be those of this very log: anybody could sign a backup with a key of their own.
+/// Anybody could sign a backup with a key of their own, so without a signer the texts must be those of this very log. In another history
+/// a message is recognised by its ID.
 fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Result<(), RestoreError> {
     let chain: Option<Digest> = live.log().chain_hash_at(opened.index).ok();
     match chain {
-        Some(chain) if chain != opened.chain => Err(RestoreError::OtherHistory),
-        None if options.signer.is_none() => Err(RestoreError::HistoryUnknown),
-        _ => Ok(()),
+        _ if options.signer.is_some() => Ok(()),
+        Some(chain) if chain == opened.chain => Ok(()),
+        Some(_) => Err(RestoreError::OtherHistory),
+        None => Err(RestoreError::HistoryUnknown),
     }
 }
 

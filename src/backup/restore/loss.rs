@@ -50,7 +50,10 @@ impl Loss {
 }
 
 /// The first number of `from..to` for which `is_later` holds; those before it are all earlier.
-fn first_later<E>((mut from, mut to): (u64, u64), mut is_later: impl FnMut(u64) -> Result<bool, E>) -> Result<u64, E> {
+pub(crate) fn first_later<E>(
+    (mut from, mut to): (u64, u64),
+    mut is_later: impl FnMut(u64) -> Result<bool, E>,
+) -> Result<u64, E> {
     while from < to {
         let middle = from + (to - from) / 2;
         if is_later(middle)? {
@@ -63,12 +66,17 @@ fn first_later<E>((mut from, mut to): (u64, u64), mut is_later: impl FnMut(u64) 
 }
 
 fn records_after(log: &LogReader, since_ms: u64) -> Result<u64, LogError> {
+    let first = first_record_after(log, since_ms)?;
+    Ok((log.last_durable_index() + 1).saturating_sub(first))
+}
+
+/// The first record in the log that is later than a time, or the index of the next one to be written.
+pub(crate) fn first_record_after(log: &LogReader, since_ms: u64) -> Result<u64, LogError> {
     let end = log.last_durable_index() + 1;
-    let first = first_later((log.first_index().min(end), end), |index| {
+    first_later((log.first_index().min(end), end), |index| {
         let entry = log.read_from(index)?.next().transpose()?;
         Ok::<_, LogError>(entry.is_none_or(|entry| entry.unix_ms() > since_ms))
-    })?;
-    Ok(end - first)
+    })
 }
 
 fn messages_after(state: &Projection, since_ms: u64) -> Result<u64, ViewError> {

@@ -3,6 +3,7 @@
 //! half-valid, whenever it is ended.
 
 mod build;
+mod choose;
 pub mod desk;
 mod error;
 mod estimate;
@@ -14,7 +15,7 @@ pub mod live;
 pub mod loss;
 mod mounted;
 pub mod open;
-mod plan;
+pub(crate) mod plan;
 mod resume;
 mod retention;
 pub(crate) mod stage;
@@ -75,6 +76,7 @@ impl RestoreOptions {
     fn source<'a>(&'a self, tell: Tell<'a>, cancel: &'a CancellationToken) -> Source<'a> {
         let mut source = Source::new(self.repository.place(), &self.keys, (tell, cancel));
         source.skipped = self.skip_damaged_files.then(parking_lot::Mutex::default);
+        source.history = self.repository.history();
         source
     }
     /// Refuses unless the destination's disk has room, also for who works there meanwhile.
@@ -139,6 +141,8 @@ pub struct RestoreReport {
 pub struct RestorePreview {
     /// The backup that holds the last record.
     pub backup: String,
+    /// The ID of its history.
+    pub history: String,
     /// The full that it rests on.
     pub full: String,
     /// The fingerprint of who signed.
@@ -183,7 +187,7 @@ impl Checked {
 /// Works out what to read, and checks that all of it is there with the right length and that the keys fit.
 pub(crate) fn check(source: &Source<'_>, (moment, signer): (&Moment, Option<&str>)) -> Result<Checked, RestoreError> {
     source.enter(Stage::Checking)?;
-    let plan = Catalogue::list(source.place, signer)?.plan(moment)?;
+    let plan = Catalogue::list(source.place, signer)?.within(source.history, None).plan(moment)?;
     // The lists first, without the blobs in them: what is shortened must not be read.
     fetch::compare_lengths(source, &plan, &[])?;
     let blobs = fetch::blobs(source, &plan)?;
@@ -406,6 +410,7 @@ pub fn preview(
     let until = plan.index.unwrap_or(plan.newest().until.index);
     Ok(RestorePreview {
         backup: plan.newest().name(),
+        history: plan.history.clone(),
         full: plan.base().name(),
         signer: plan.signer.clone(),
         organisation: plan.newest().organisation.clone(),
@@ -448,7 +453,8 @@ fn estimate(place: &dyn Place, checked: &Checked) -> Option<u64> {
 /// As [`check`], but a missing key is no reason to end.
 fn check_for_preview(source: &Source<'_>, options: &RestoreOptions) -> Result<Checked, RestoreError> {
     source.enter(Stage::Checking)?;
-    let plan = Catalogue::list(source.place, options.signer.as_deref())?.plan(&options.moment)?;
+    let plan =
+        Catalogue::list(source.place, options.signer.as_deref())?.within(source.history, None).plan(&options.moment)?;
     fetch::compare_lengths(source, &plan, &[])?;
     let blobs = fetch::blobs(source, &plan)?;
     let bytes = fetch::compare_lengths(source, &plan, &blobs)?;

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::manifest::{BackupKind, Manifest, Part, PartKind, log_range};
-use crate::repository::{Place, read_manifest};
+use crate::manifest::{Manifest, ManifestError, Part, PartKind, log_range};
+use crate::repository::{Contents, Place};
 
+use super::choose::Choice;
 use super::error::RestoreError;
 
 /// Up to which moment.
@@ -46,6 +47,12 @@ pub struct Plan {
     pub index: Option<u64>,
     /// The time asked for, in Unix milliseconds.
     pub time_ms: Option<u64>,
+    /// The ID of the history.
+    pub(crate) history: String,
+    /// The unconfirmed restores whose retention lists apply, each with whether it is in that history's own past.
+    pub(crate) list_restores: Vec<(u64, bool)>,
+    /// Which other histories were passed over.
+    pub(crate) warnings: Vec<String>,
 }
 
 impl Plan {
@@ -69,8 +76,7 @@ impl Plan {
 
     /// The snapshot's files.
     pub(crate) fn snapshot_parts(&self) -> impl Iterator<Item = &Part> {
-        let wanted = |part: &&Part| matches!(part.kind, PartKind::SnapshotManifest | PartKind::SnapshotChunk);
-        self.base().parts.iter().filter(wanted)
+        snapshot_parts(self.base())
     }
 
     /// The lists of blobs.
@@ -81,8 +87,7 @@ impl Plan {
     /// Certificates and configuration, of the newest manifest that has any.
     #[must_use]
     pub(crate) fn extras(&self) -> Vec<&Part> {
-        let newest = self.chain.iter().rev().find(|manifest| of_kind(manifest, PartKind::Extra).next().is_some());
-        newest.into_iter().flat_map(|manifest| of_kind(manifest, PartKind::Extra)).collect()
+        extras(self.chain.iter()).collect()
     }
 
     /// Every part but the blobs.
@@ -102,29 +107,58 @@ fn of_kind(manifest: &Manifest, kind: PartKind) -> impl Iterator<Item = &Part> {
     manifest.parts.iter().filter(move |part| part.kind == kind)
 }
 
-/// The manifests of a repository, as far as they were looked at: each is read once, when it is needed.
+fn snapshot_parts(full: &Manifest) -> impl Iterator<Item = &Part> {
+    full.parts.iter().filter(|part| matches!(part.kind, PartKind::SnapshotManifest | PartKind::SnapshotChunk))
+}
+
+fn extras<'a>(mut chain: impl DoubleEndedIterator<Item = &'a Manifest>) -> impl Iterator<Item = &'a Part> {
+    let newest = chain.rfind(|manifest| of_kind(manifest, PartKind::Extra).next().is_some());
+    newest.into_iter().flat_map(|manifest| of_kind(manifest, PartKind::Extra))
+}
+
+/// What a restore to the end of these manifests reads, except for the blobs. A backup checks itself with this.
+pub(crate) fn needed_parts<'a>(chain: &[&'a Manifest]) -> Result<Vec<&'a Part>, RestoreError> {
+    let (full, newest) = chain.first().zip(chain.last()).ok_or(RestoreError::NoBackups)?;
+    let log = log_parts(chain, newest.until.index)?.into_iter().map(|(.., part)| part);
+    let lists = chain.iter().flat_map(|manifest| of_kind(manifest, PartKind::BlobList));
+    Ok(snapshot_parts(full).chain(log).chain(lists).chain(extras(chain.iter().copied())).collect())
+}
+
+/// The manifests of a repository.
 pub struct Catalogue<'a> {
-    place: &'a dyn Place,
+    contents: Contents,
     /// The names, the oldest first.
     names: Vec<String>,
+    /// The backups that another key has signed than the one asked for, with its fingerprint.
+    strangers: BTreeMap<String, String>,
     signer: Option<String>,
+    history: Option<&'a str>,
+    cluster: Option<String>,
     read: BTreeMap<String, (Manifest, blake3::Hash)>,
 }
 
 impl<'a> Catalogue<'a> {
-    /// Lists the manifests. `signer`: the fingerprint that all must be signed by.
+    /// Reads the manifests. `signer`: the fingerprint of the only key that counts.
     ///
     /// # Errors
     /// [`RestoreError::NoBackups`], [`RestoreError::Target`].
     pub fn list(place: &'a dyn Place, signer: Option<&str>) -> Result<Self, RestoreError> {
-        let stored = place.list("manifests")?;
-        let name = |path: &str| Some(path.strip_prefix("manifests/")?.strip_suffix(".json")?.to_owned());
-        let mut names: Vec<String> = stored.iter().filter_map(|file| name(&file.path)).collect();
-        names.sort_unstable();
-        if names.is_empty() {
-            return Err(RestoreError::NoBackups);
+        let mut contents = Contents::read(place)?;
+        let names = Vec::from_iter(contents.listed.iter().map(|item| item.name.clone()));
+        names.first().ok_or(RestoreError::NoBackups)?;
+        let others =
+            contents.listed.iter().filter(|item| item.manifest.is_ok() && signer.is_some_and(|own| own != item.signer));
+        let strangers = others.map(|item| (item.name.clone(), item.signer.clone())).collect();
+        if let Some(signer) = signer {
+            contents.keep_signed_by(signer);
         }
-        Ok(Self { place, names, signer: signer.map(str::to_owned), read: BTreeMap::new() })
+        let signer = signer.map(str::to_owned);
+        Ok(Self { contents, names, strangers, signer, history: None, cluster: None, read: BTreeMap::new() })
+    }
+
+    /// Plans only within the history of this ID, and only for this installation.
+    pub(crate) fn within(self, history: Option<&'a str>, cluster: Option<String>) -> Self {
+        Self { history, cluster, ..self }
     }
 
     /// The names of all backups, the oldest first.
@@ -133,172 +167,96 @@ impl<'a> Catalogue<'a> {
         &self.names
     }
 
-    /// Reads a manifest and checks it. The first one read decides who must have signed the others, unless that was said.
+    /// The backups that count, with their histories.
+    #[must_use]
+    pub const fn contents(&self) -> &Contents {
+        &self.contents
+    }
+
+    /// A manifest, with the hash of its bytes.
     ///
     /// # Errors
-    /// [`RestoreError::Manifest`], [`RestoreError::Target`].
+    /// [`RestoreError::Manifest`], [`RestoreError::ManifestMissing`].
     pub fn manifest(&mut self, name: &str) -> Result<&(Manifest, blake3::Hash), RestoreError> {
-        if !self.read.contains_key(name) {
-            let bytes = read_manifest(self.place, name)?;
-            let refused = |cause| RestoreError::Manifest { name: name.to_owned(), cause, whole: None };
-            let (manifest, found) = Manifest::read(name, &bytes).map_err(refused)?;
-            let wanted = self.signer.get_or_insert_with(|| found.clone());
-            if *wanted != found {
-                let cause = crate::manifest::ManifestError::WrongSigner { found, wanted: wanted.clone() };
-                return Err(refused(cause));
-            }
-            self.read.insert(name.to_owned(), (manifest, blake3::hash(&bytes)));
-        }
-        self.read.get(name).ok_or_else(|| RestoreError::ManifestMissing(name.to_owned()))
+        self.require_signer(name)?;
+        let at = self.contents.find(name).ok_or_else(|| RestoreError::ManifestMissing(name.to_owned()))?;
+        let item = &self.contents.listed[at];
+        let refused = |cause| RestoreError::Manifest { name: name.to_owned(), cause, whole: None };
+        let hash = item.blake3.parse().map_err(|error| RestoreError::damaged(name, error))?;
+        let manifest = item.manifest.clone().map_err(refused)?;
+        Ok(self.read.entry(name.to_owned()).or_insert((manifest, hash)))
     }
 
-    /// The manifests from `name` down to the oldest that is kept, as long as each rests on the next. `enough` says when to
-    /// stop: after the manifest it is given.
-    fn chain(&mut self, name: &str, enough: impl Fn(&Manifest) -> bool) -> Result<Vec<Manifest>, RestoreError> {
-        let mut chain = vec![self.manifest(name)?.0.clone()];
-        while let Some(last) = chain.last().filter(|last| !enough(last)).cloned() {
-            let Some(previous) = &last.previous else { break };
-            if !self.names.contains(&previous.name) {
-                break; // pruned, or missing: whoever needs more will say so
-            }
-            let (manifest, hash) = self.manifest(&previous.name)?;
-            if hash.to_hex().as_str() != previous.blake3 {
-                return Err(RestoreError::ManifestExchanged { name: previous.name.clone(), by: last.name() });
-            }
-            if last.log_first != manifest.until.index.saturating_add(1) {
-                break; // another history: the log went back, as after a restore
-            }
-            chain.push(manifest.clone());
-        }
-        chain.reverse();
-        Ok(chain)
+    fn require_signer(&self, name: &str) -> Result<(), RestoreError> {
+        let Some(found) = self.strangers.get(name).cloned() else { return Ok(()) };
+        let cause = ManifestError::WrongSigner { found, wanted: self.signer.clone().unwrap_or_default() };
+        Err(RestoreError::Manifest { name: name.to_owned(), cause, whole: None })
     }
 
-    fn start(&self, moment: &Moment) -> Result<String, RestoreError> {
-        let name = match moment {
-            Moment::Backup(name) => self.names.iter().find(|known| *known == name),
-            _ => self.names.last(),
-        };
-        let unknown = || match moment {
-            Moment::Backup(name) => RestoreError::UnknownBackup(name.clone()),
-            _ => RestoreError::NoBackups,
-        };
-        name.cloned().ok_or_else(unknown)
-    }
-
-    /// Works out what leads to `moment`. A damaged manifest is passed over when an earlier backup holds all up to there.
+    /// Works out what leads to `moment`.
     ///
     /// # Errors
     /// [`RestoreError`]: there is no way, and why.
     pub(crate) fn plan(&mut self, moment: &Moment) -> Result<Plan, RestoreError> {
-        let start = self.start(moment)?;
-        let refused = match self.plan_from(&start, moment) {
-            Err(error) if error.is_damaged_manifest() => error,
-            planned => return planned,
-        };
-        let before: Vec<String> = self.names.iter().rev().filter(|name| **name < start).cloned().collect();
-        let holds = |plan: &Plan| match moment {
-            // Asking for a record that it does not have was refused.
-            Moment::Index(_) => true,
-            Moment::Time(at_ms) => plan.newest().until.at_ms > *at_ms,
-            Moment::Latest | Moment::Backup(_) => false,
-        };
-        if let Some(plan) = before.iter().find_map(|name| self.plan_from(name, moment).ok()).filter(holds) {
-            return Ok(plan);
+        match (moment, self.strangers.last_key_value()) {
+            (Moment::Backup(name), _) => self.require_signer(name)?,
+            (_, Some((newest, _))) if self.contents.histories.all.is_empty() => self.require_signer(newest)?,
+            _ => {}
         }
-        let whole = before.into_iter().find(|name| self.plan_from(name, &Moment::Backup(name.clone())).is_ok());
-        Err(refused.with_whole(whole))
-    }
-
-    /// The same, from the backup `newest` down.
-    fn plan_from(&mut self, newest: &str, moment: &Moment) -> Result<Plan, RestoreError> {
-        let is_base = |manifest: &Manifest| match moment {
-            _ if manifest.kind != BackupKind::Full || manifest.snapshot.is_none() => false,
-            Moment::Index(index) => manifest.snapshot.as_ref().is_some_and(|snapshot| snapshot.index <= *index),
-            Moment::Time(at_ms) => manifest.until.at_ms <= *at_ms,
-            Moment::Latest | Moment::Backup(_) => true,
-        };
-        let mut chain = self.chain(newest, is_base)?;
-        let last = chain.last().map_or(0, |manifest| manifest.until.index);
+        let route = Choice::new(&self.contents, self.history, self.cluster.as_deref())?.route(moment)?;
+        let newest = route.manifests.last().ok_or(RestoreError::NoBackups)?;
         let (index, time_ms) = match moment {
-            Moment::Latest | Moment::Backup(_) => (Some(last), None),
-            Moment::Index(index) if *index > last => {
-                return Err(RestoreError::BeyondLast { wanted: *index, last });
-            }
+            Moment::Latest | Moment::Backup(_) => (Some(newest.until.index), None),
             Moment::Index(index) => (Some(*index), None),
             Moment::Time(at_ms) => (None, Some(*at_ms)),
         };
-        self.begin_with_base(&mut chain, &is_base, moment)?;
-        let holds = chain.iter().position(|manifest| match (index, time_ms) {
-            (Some(index), _) => manifest.until.index >= index,
-            (None, Some(at_ms)) => manifest.until.at_ms > at_ms,
-            (None, None) => false,
-        });
-        if let Some(holds) = holds {
-            chain.truncate(holds + 1);
-        }
-        let signer = self.signer.clone().unwrap_or_default();
-        let mut plan = Plan { chain, signer, log: Vec::new(), index, time_ms };
-        plan.log = log_parts(&plan)?;
-        Ok(plan)
-    }
-
-    /// Cuts what is older than the base off the chain. For a time, a full that ends later may do: its snapshot can be older.
-    fn begin_with_base(
-        &self,
-        chain: &mut Vec<Manifest>,
-        is_base: &dyn Fn(&Manifest) -> bool,
-        moment: &Moment,
-    ) -> Result<(), RestoreError> {
-        let full = |manifest: &Manifest| manifest.kind == BackupKind::Full && manifest.snapshot.is_some();
-        let base = chain.iter().rposition(is_base);
-        let base = base.or_else(|| match moment {
-            Moment::Time(_) => chain.iter().position(full),
-            _ => None,
-        });
-        match base {
-            Some(base) => drop(chain.drain(..base)),
-            None => {
-                let oldest = chain.first();
-                let missing = oldest.and_then(|manifest| manifest.previous.as_ref());
-                // A chain without any full was torn; one with fulls, all too new, was asked for too much.
-                return Err(match (chain.iter().any(full), missing, moment) {
-                    (false, Some(previous), _) => RestoreError::ManifestMissing(previous.name.clone()),
-                    (_, _, Moment::Index(index)) => RestoreError::BeforeFirst(format!("record {index}")),
-                    _ => RestoreError::NoBackups,
-                });
-            }
-        }
-        Ok(())
+        let log = log_parts(&route.manifests, index.unwrap_or(newest.until.index))?.into_iter();
+        // A spare machine's erasures and expiry must not reach the original's data.
+        let (own, cluster) = (route.history.restore(), &route.history.cluster);
+        let unconfirmed =
+            self.contents.histories.all.iter().filter(|one| one.cluster == *cluster && one.restore() != 0);
+        let applies = |one: &&crate::repository::History| {
+            one.restore() == own || one.is_unconfirmed && !one.is_side && self.history.is_none()
+        };
+        let mut list_restores =
+            Vec::from_iter(unconfirmed.filter(applies).map(|one| (one.restore(), one.restore() == own)));
+        list_restores.dedup();
+        Ok(Plan {
+            signer: self
+                .contents
+                .find(&newest.name())
+                .map(|at| self.contents.listed[at].signer.clone())
+                .unwrap_or_default(),
+            log: log.map(|(first, last, part)| LogPart { first, last, part: part.clone() }).collect(),
+            chain: route.manifests.into_iter().cloned().collect(),
+            index,
+            time_ms,
+            history: route.history.id.clone(),
+            list_restores,
+            warnings: route.warnings,
+        })
     }
 }
 
-/// The records of a log part, from its name.
-fn records_of(part: &Part) -> Result<LogPart, RestoreError> {
-    match log_range(&part.path) {
-        Some((first, last)) if first > 0 => Ok(LogPart { first, last, part: part.clone() }),
-        _ => Err(RestoreError::damaged(&part.path, "no log part has such a name")),
-    }
-}
-
-/// The log parts that are needed, without a gap: from the one that holds the snapshot's record, where there is one, to the
-/// last record wanted.
-fn log_parts(plan: &Plan) -> Result<Vec<LogPart>, RestoreError> {
-    let (from, until) = (plan.snapshot_index(), plan.index.unwrap_or(plan.newest().until.index));
+/// The log parts that are needed, with their first and last records and without a gap: from the one that holds the snapshot's record,
+/// where there is one, to `until`.
+fn log_parts<'a>(chain: &[&'a Manifest], until: u64) -> Result<Vec<(u64, u64, &'a Part)>, RestoreError> {
+    let from = chain.first().and_then(|full| full.snapshot.as_ref()).map_or(0, |snapshot| snapshot.index);
     let mut parts = Vec::new();
-    for part in plan.chain.iter().flat_map(|manifest| of_kind(manifest, PartKind::Log)) {
-        let log = records_of(part)?;
-        if log.last >= from && log.first <= until.max(from) {
-            parts.push(log);
+    for part in chain.iter().flat_map(|manifest| of_kind(manifest, PartKind::Log)) {
+        let (first, last) =
+            log_range(&part.path).ok_or_else(|| RestoreError::damaged(&part.path, "no log part has such a name"))?;
+        if last >= from && first <= until.max(from) {
+            parts.push((first, last, part));
         }
     }
-    parts.sort_by_key(|log| log.first);
-    let mut next = parts.first().map_or(from + 1, |log| log.first.min(from + 1));
-    for log in &parts {
-        if log.first != next {
-            return Err(RestoreError::Gap { from: next, to: log.first.max(next + 1) });
+    parts.sort_by_key(|(first, ..)| *first);
+    let mut next = parts.first().map_or(from + 1, |(first, ..)| (from + 1).min(*first));
+    for (first, last, _) in &parts {
+        if *first != next {
+            return Err(RestoreError::Gap { from: next, to: (next + 1).max(*first) });
         }
-        next = log.last + 1;
+        next = last + 1;
     }
     if next <= until {
         return Err(RestoreError::Gap { from: next, to: until + 1 });

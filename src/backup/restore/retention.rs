@@ -26,21 +26,18 @@ pub(super) struct Lists {
 
 impl Lists {
     pub(super) fn find(options: &RestoreOptions, plan: &Plan) -> Result<Self, RestoreError> {
-        let (place, mut found, mut unusable) = (options.repository.place(), Self::default(), None);
-        for (_, path) in retention_list::stored(place)
-            .map_err(RestoreError::Target)?
-            .iter()
-            .rev()
-            .take(crate::limits::RETENTION_LISTS_KEPT)
-        {
-            match RetentionList::fetch(place, path, &plan.signer, &options.keys) {
-                Ok(list) => {
-                    found.lists.push(list);
-                    break;
-                }
-                Err(BackupError::Target(error)) => return Err(RestoreError::Target(error)),
-                Err(error) => unusable = unusable.or(Some(error.to_string())),
+        let (mut found, mut unusable) = (Self { warnings: plan.warnings.clone(), ..Self::default() }, None);
+        found.lists.extend(newest(options, (plan, None), &mut unusable)?);
+        for (restore, is_own) in &plan.list_restores {
+            // Once its restore is confirmed, a server continues its list in the common folder.
+            if found.lists.iter().any(|list| list.origin.restore == *restore) {
+                continue;
             }
+            let Some(list) = newest(options, (plan, Some(*restore)), &mut unusable)? else { continue };
+            found.lists.push(list);
+            found.warnings.extend((!is_own).then(|| {
+                format!("The erasures, expiry and holds of a server that was restored later are applied too. If that was a rehearsal, restore with --history {} instead.", plan.history)
+            }));
         }
         let destination = options.destination.as_path();
         let data = destination.parent().filter(|parent| FirstRun::destination(parent) == destination);
@@ -61,7 +58,7 @@ impl Lists {
             format!("The newest retention list cannot be read ({why}). Expired messages and erased people may return, and legal holds may be missing: check them before users sign in. If the list is encrypted, restore again with the current key in --key.")
         }));
         if found.lists.iter().any(|list| list.manifest.active_holds() > 0) {
-            let text = "A legal hold exists. It stays in force, but messages and preserved versions from after the restored moment are not in the restored data: keep the replaced data and the newer backups.";
+            let text = "A legal hold exists. It stays in force, but messages and preserved versions from after the restored moment are not in the restored data: the newer backups stay pinned while a hold exists. Keep the replaced data too, and see `holdfast merge`.";
             found.warnings.push(text.to_owned());
         }
         Ok(found)
@@ -80,6 +77,25 @@ impl Lists {
         commands.extend(self.is_incomplete.then(|| Action::Reinstate(manifest::Manifest::default()).into()));
         Ok(commands)
     }
+}
+
+/// The newest readable list of the repository, or of an unconfirmed restore. Notes why a newer one is `unusable`.
+fn newest(
+    options: &RestoreOptions,
+    (plan, restore): (&Plan, Option<u64>),
+    unusable: &mut Option<String>,
+) -> Result<Option<RetentionList>, RestoreError> {
+    let cluster = data_encoding::HEXLOWER.decode(plan.base().cluster.as_bytes()).unwrap_or_default();
+    let (place, folder) = (options.repository.place(), retention_list::folder(restore));
+    let paths = retention_list::newest_first(place, &folder, &cluster).map_err(RestoreError::Target)?;
+    for path in paths.take(crate::limits::RETENTION_LISTS_KEPT) {
+        match RetentionList::fetch(place, &path, &plan.signer, &options.keys) {
+            Ok(list) => return Ok(Some(list)),
+            Err(BackupError::Target(error)) => return Err(RestoreError::Target(error)),
+            Err(error) => drop(unusable.get_or_insert(error.to_string())),
+        }
+    }
+    Ok(None)
 }
 
 /// Logs and applies one command of the system.

@@ -1,12 +1,15 @@
 //! What an operator must be told of the backups. Pure. Must never stay silent about a target that has no fresh backup,
 //! whatever the reason.
 
+use std::sync::Arc;
+
 use holdfast_core::rows::Backups;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-use super::look::Look;
-use crate::limits::{BACKUP_SMALL_PERCENT, BACKUP_UNREACHABLE_SECONDS};
+use super::look::{Look, SeenLoss};
+use crate::limits::{BACKUP_KEY_UNTESTED_HOURS, BACKUP_SMALL_PERCENT, BACKUP_UNREACHABLE_SECONDS};
+use crate::repository::survey::LossKind;
 use crate::schedule::ScheduleError;
 
 /// One thing that is wrong.
@@ -29,7 +32,7 @@ pub(super) struct Facts<'a> {
     /// What of its calendars, or of the time zone, cannot be followed.
     pub unreadable: &'a [ScheduleError],
     /// What was last seen of each target; absent: it was not looked at yet.
-    pub looks: &'a [(String, Look)],
+    pub looks: &'a [(String, Arc<Look>)],
     /// Targets on which the last backup failed, with what was said.
     pub failing: &'a [(String, String)],
     /// The last record of the state: a backup up to it is not too old, however old it is.
@@ -75,13 +78,94 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
     }
     for target in settings.targets.iter().filter(|target| target.enabled) {
         let Some((_, look)) = facts.looks.iter().find(|(name, _)| *name == target.name) else { continue };
+        found.extend(look.losses.iter().map(|loss| last_copy(&target.name, loss)));
+        found.extend(vanished(&target.name, look));
+        if let Some(error) = look.error.as_ref().filter(|error| error.code == "repository_foreign") {
+            let (text, action) = (format!("{}: {}", target.name, error.text), "no backup is made there until then");
+            found.push(Alarm { code: "repository_foreign", target: Some(target.name.clone()), text, action });
+            continue;
+        }
         found.extend(unreachable(&target.name, look, now_ms));
+        found.extend(failed_drill(&target.name, look));
         found.extend(failing(facts, (&target.name, look)));
         found.extend(too_old(facts, (&target.name, look), now_ms));
         found.extend(small(&target.name, look));
         found.extend(drill(facts, (&target.name, look), now_ms));
     }
+    let is_enabled = |name: &String| settings.targets.iter().any(|target| target.enabled && target.name == *name);
+    let looks = Vec::from_iter(facts.looks.iter().filter(|(name, _)| is_enabled(name)).map(|(_, look)| &**look));
+    found.extend(untested_key(settings, &looks, now_ms));
+    found.extend(looks.iter().any(|look| look.unconfirmed.is_some() && look.has_history).then(|| Alarm {
+        code: "restore_unconfirmed",
+        target: None,
+        text: "this server was restored, and no admin has said that it replaces the original. It backs up into a history of its own, prunes \
+               no older backup, and a restore prefers the original's backups if that goes on"
+            .to_owned(),
+        action: "if the original is gone for good, run `holdfast backup confirm-replacement`; otherwise stop this server",
+    }));
     found
+}
+
+/// Records that only the backups have.
+fn last_copy(target: &str, SeenLoss { history, backup, records, kind }: &SeenLoss) -> Alarm {
+    let (code, what) = match kind {
+        LossKind::Lost => ("backup_last_copy", format!("has {records} records that this server lacks")),
+        LossKind::Unproven => {
+            ("backup_other_history", format!("may have up to {records} records that this server lacks"))
+        }
+        LossKind::RestoredCopy => (
+            "backup_other_history",
+            format!("has {records} records of another server, which was restored from these backups"),
+        ),
+    };
+    Alarm {
+        code,
+        target: Some(target.to_owned()),
+        text: format!(
+            "backup {backup} on {target} {what}, so history {history} is pinned. To see its messages and bring them back: `holdfast merge \
+             --target {target} --backup {backup} --dry-run`. To let retention remove it: `holdfast backup accept-loss {target} --history \
+             {history} --records {records}`"
+        ),
+        action: "if a second server writes to this target, stop it first",
+    }
+}
+
+fn vanished(target: &str, look: &Look) -> Option<Alarm> {
+    let (newest, count) = (look.vanished.last()?, look.vanished.len());
+    Some(Alarm {
+        code: "backups_vanished",
+        target: Some(target.to_owned()),
+        text: format!(
+            "{count} backups that should be kept are no longer on {target}; the newest is {newest}. If that is intended, as with a new disk: \
+             `holdfast backup accept-loss {target} --vanished {count}`"
+        ),
+        action: "otherwise find out what removed or renamed them, and put them back",
+    })
+}
+
+fn failed_drill(target: &str, look: &Look) -> Option<Alarm> {
+    let failed = look.drills.failed.as_ref()?;
+    let why = failed.failure.as_ref().map_or("", |failure| &failure.text);
+    Some(Alarm {
+        code: "drill_failed",
+        target: Some(target.to_owned()),
+        text: format!("backup {} on {target} failed its drill: {why}", failed.backup),
+        action: "run `holdfast backup now`, then `holdfast backup drill`: only a passed drill ends this alarm",
+    })
+}
+
+/// Encrypted backups whose private key no drill has used. It may be lost, or be the wrong one.
+fn untested_key(settings: &Backups, looks: &[&Look], now_ms: u64) -> Option<Alarm> {
+    let keys = || looks.iter().filter_map(|look| look.keys);
+    let since_ms = keys().map(|(since_ms, _)| since_ms).min()?;
+    let is_due =
+        settings.alarm_drill_days > 0 && now_ms.saturating_sub(since_ms) >= BACKUP_KEY_UNTESTED_HOURS * HOUR_MS;
+    (is_due && !keys().any(|(_, is_proven)| is_proven)).then(|| Alarm {
+        code: "backup_key_untested",
+        target: None,
+        text: "no drill has shown that the private key opens the encrypted backups".to_owned(),
+        action: "run `holdfast backup drill --key FILE`, or test the key on the Backups page",
+    })
 }
 
 fn drill_key(facts: &Facts<'_>) -> Option<Alarm> {
@@ -199,8 +283,8 @@ fn drill(facts: &Facts<'_>, (target, look): (&str, &Look), now_ms: u64) -> Optio
         return None;
     }
     let first = look.backups.first().map_or(now_ms, |first| first.finished_ms);
-    let at = if look.good_drill_ms > 0 { look.good_drill_ms } else { first };
-    let text = match look.good_drill_ms {
+    let at = if look.drills.good_ms > 0 { look.drills.good_ms } else { first };
+    let text = match look.drills.good_ms {
         0 => format!("no drill of a backup on {target} has ever succeeded"),
         at => format!("the last good drill of a backup on {target} was {} ago", age(at, now_ms)),
     };
@@ -225,7 +309,7 @@ fn age(at_ms: u64, now_ms: u64) -> String {
 mod tests {
     use super::*;
     use crate::service::due::Plan;
-    use crate::service::look::{Failure, Seen};
+    use crate::service::look::{DrillResults, Failure, Seen};
     use holdfast_core::rows::{BackupSchedule, BackupTarget};
 
     const NOW: u64 = 1_795_219_200_000;
@@ -246,8 +330,24 @@ mod tests {
         Seen { name: format!("b{hours_ago}"), index: 10, finished_ms: at, snapshot_bytes, ..Seen::default() }
     }
 
+    fn drilled(good_ms: u64) -> DrillResults {
+        DrillResults { good_ms, ..DrillResults::default() }
+    }
+
+    #[test]
+    fn a_key_that_no_drill_has_used_is_told_after_a_day_also_without_a_schedule() {
+        let settings = Backups { drill: String::new(), ..settings() };
+        let look = |hours: u64, is_proven| Look {
+            backups: vec![seen(1, 100)],
+            keys: Some((NOW - hours * HOUR_MS, is_proven)),
+            ..Look::default()
+        };
+        assert_eq!(codes(&settings, look(24, false), None), ["backup_key_untested"]);
+        assert_eq!([codes(&settings, look(23, false), None), codes(&settings, look(2_400, true), None)], [[""; 0]; 2]);
+    }
+
     fn codes(settings: &Backups, look: Look, drill_key: Option<Result<(), String>>) -> Vec<&'static str> {
-        let looks = [("disk".to_owned(), look)];
+        let looks = [("disk".to_owned(), Arc::new(look))];
         let facts = Facts {
             settings,
             unreadable: &[],
@@ -263,7 +363,8 @@ mod tests {
 
     #[test]
     fn nothing_is_wrong_with_fresh_backups() {
-        let look = Look { backups: vec![seen(30, 100), seen(1, 90)], good_drill_ms: NOW - HOUR_MS, ..Look::default() };
+        let look =
+            Look { backups: vec![seen(30, 100), seen(1, 90)], drills: drilled(NOW - HOUR_MS), ..Look::default() };
         assert_eq!(codes(&settings(), look, None), [""; 0]);
         assert_eq!(codes(&settings(), Look::default(), None), [""; 0], "half an hour after the start");
     }
@@ -298,14 +399,14 @@ mod tests {
         let ahead =
             Seen { started_ms: NOW + 365 * 24 * HOUR_MS, finished_ms: NOW + 365 * 24 * HOUR_MS, ..seen(0, 100) };
         let old = Seen { started_ms: NOW - 30 * HOUR_MS, ..seen(30, 100) };
-        let look = Look { backups: vec![old, ahead], good_drill_ms: NOW, ..Look::default() };
+        let look = Look { backups: vec![old, ahead], drills: drilled(NOW), ..Look::default() };
         assert_eq!(look.newest_ms(NOW).1, NOW - 30 * HOUR_MS);
         assert_eq!(codes(&settings(), look, None), ["backup_too_old"]);
     }
 
     #[test]
     fn each_thing_that_is_wrong_is_told() {
-        let fresh = Look { backups: vec![seen(1, 100)], good_drill_ms: NOW, ..Look::default() };
+        let fresh = Look { backups: vec![seen(1, 100)], drills: drilled(NOW), ..Look::default() };
         let old = Look { backups: vec![seen(27, 100)], ..fresh.clone() };
         assert_eq!(codes(&settings(), old.clone(), None), ["backup_too_old"]);
         let unchanged = Look { backups: vec![Seen { index: 11, ..seen(900, 100) }], ..fresh.clone() };
@@ -315,7 +416,7 @@ mod tests {
         let error = Failure { code: "target_not_there", text: "is it mounted?".to_owned() };
         let away = Look { failing_since_ms: Some(NOW - HOUR_MS), error: Some(error), ..fresh.clone() };
         assert_eq!(codes(&settings(), away, None), ["target_unreachable"]);
-        let undrilled = Look { backups: vec![seen(36 * 24, 100), seen(1, 100)], good_drill_ms: 0, ..fresh.clone() };
+        let undrilled = Look { backups: vec![seen(36 * 24, 100), seen(1, 100)], drills: drilled(0), ..fresh.clone() };
         assert_eq!(codes(&settings(), undrilled, None), ["drill_too_old"]);
         let keyless = Backups { encrypted: true, ..settings() };
         assert_eq!(codes(&keyless, fresh.clone(), None), ["backup_key_missing"]);

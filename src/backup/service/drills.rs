@@ -3,15 +3,15 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use holdfast_core::rows::Secret;
 use tokio_util::sync::CancellationToken;
 
 use super::jobs::{JobOutcome, JobProgress, JobState};
+use super::status;
 use super::work::{Ended, Work};
 use crate::crypt::{self, Identity};
-use crate::drill::{self, DrillOptions, DrillReport, LiveComparison};
-use crate::manifest::Signer;
+use crate::drill::{self, DrillOptions, DrillReport, LiveComparison, LiveHashes};
 use crate::repository::Repository;
+use crate::repository::survey::Verdict;
 use crate::restore::fetch;
 
 /// What a target's folder for drills begins with, in the folder of the backups.
@@ -52,6 +52,12 @@ impl Work<'_> {
         if let Err(error) = holdfast_base::ops::durable_file::create_private_dir(&scratch) {
             return Ended::failed("drill_scratch", format!("cannot create {}: {error}", scratch.display()));
         }
+        let (survey, listed) = (self.survey, &self.survey.contents.listed);
+        let is_own = |at: &usize| matches!(survey.verdicts[*at], Verdict::Own | Verdict::Ahead | Verdict::Unreadable);
+        let backup = backup.or_else(|| (0..listed.len()).rfind(is_own).map(|at| listed[at].name.as_str()));
+        // The running node is no measure for another history.
+        let is_comparable = backup.and_then(|name| survey.contents.find(name)).is_none_or(|at| is_own(&at));
+        let live = is_comparable.then_some::<&dyn LiveHashes>(&self.options.node);
         let options = DrillOptions {
             repository: repository.clone(),
             keys,
@@ -61,7 +67,7 @@ impl Work<'_> {
         };
         let begun = Instant::now();
         let report = |progress: fetch::Progress| tell(progress_of(progress, begun));
-        let outcome = drill::run(&options, Some(&self.options.node), &report, cancel);
+        let outcome = drill::run(&options, live, &report, cancel);
         // It is empty after a drill; when it is not, the next one says why.
         let _ = std::fs::remove_dir(&scratch);
         match outcome {
@@ -83,8 +89,7 @@ impl Work<'_> {
 
     /// Signs a report and stores it beside the backups.
     fn keep(&self, repository: &Repository, mut report: DrillReport) -> Ended {
-        let key = self.settings.signing_key.as_ref().filter(|key| Secret::is_set(Some(key)));
-        let Some(signer) = key.and_then(|key| Signer::from_pkcs8(&key.bytes).ok()) else {
+        let Some(signer) = status::signing_key(self.settings) else {
             let text = "the settings have no signing key; save them once more".to_owned();
             return Ended::failed("signing_key_missing", text);
         };

@@ -4,15 +4,18 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use holdfast_core::rows::BackupPlace;
 use holdfast_core::rows::BackupTarget;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
 
-use crate::drill::{DrillFailure, LiveComparison};
+use super::inventory::Inventory;
+use crate::BackupError;
+use crate::drill::{DrillFailure, DrillReport, LiveComparison};
 use crate::manifest::{BackupKind, Manifest, ManifestError, PartKind};
-use crate::repository::{Cache, Candidate, Drill, Listed, Repository, windows};
+use crate::repository::decide::reason_to_keep;
+use crate::repository::survey::{LossKind, Survey, Verdict};
+use crate::repository::{Candidate, Contents, Drill, Listed, Repository, windows};
 use crate::restore::{Counts, RestoreEstimate};
 use crate::target::{self, Patience, TargetError};
 
@@ -27,6 +30,12 @@ pub struct Failure {
     pub code: &'static str,
     /// For people.
     pub text: String,
+}
+
+impl From<&BackupError> for Failure {
+    fn from(error: &BackupError) -> Self {
+        Self { code: error.code(), text: error.to_string() }
+    }
 }
 
 impl From<&TargetError> for Failure {
@@ -74,16 +83,52 @@ pub struct Seen {
     pub keep_until_ms: Option<u64>,
     /// Of the same: why it has to stay until then, or for now.
     pub keep_reason: Option<String>,
+    /// The ID of its history; omitted if its manifest is damaged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub history: Option<String>,
+    /// It may be the last copy of records that this server lacks, so it is pinned; omitted if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub last_copy: bool,
+}
+
+impl Seen {
+    /// All backups of a repository, the oldest first.
+    #[must_use]
+    pub fn all(contents: &Contents) -> Vec<Self> {
+        (0..contents.listed.len()).map(|at| Self::at(contents, at)).collect()
+    }
+
+    fn at(contents: &Contents, at: usize) -> Self {
+        Self {
+            history: contents.histories.of_backup(at).map(|history| history.id.clone()),
+            ..Self::from(&contents.listed[at])
+        }
+    }
+
+    fn surveyed(survey: &Survey, at: usize) -> Self {
+        let (seen, last_copy) = (Self::at(&survey.contents, at), survey.is_guarded(at));
+        Self { pinned: last_copy || seen.pinned && !survey.contents.has_guard_pin(at), last_copy, ..seen }
+    }
 }
 
 /// The backups on a target, each with how long it has to stay there, if the target says that.
 #[must_use]
-pub(super) fn seen(listed: &[Listed], target: &BackupTarget) -> Vec<Seen> {
-    let mut all: Vec<Seen> = listed.iter().map(Seen::from).collect();
+pub(super) fn seen(survey: &Survey, target: &BackupTarget) -> Vec<Seen> {
+    let listed = &survey.contents.listed;
+    let mut all = Vec::from_iter((0..listed.len()).map(|at| Seen::surveyed(survey, at)));
     if target.append_only && target.keep_days > 0 {
-        let candidates: Vec<Candidate> = listed.iter().map(Candidate::from).collect();
-        for (seen, window) in all.iter_mut().zip(windows(&candidates, target.keep_days)) {
-            (seen.keep_until_ms, seen.keep_reason) = (window.until_ms, Some(window.reason));
+        let is_unconfirmed = survey.is_unconfirmed();
+        let kept = Vec::from_iter((0..listed.len()).map(|at| reason_to_keep(survey, at, is_unconfirmed)));
+        let candidate =
+            |(item, kept): (&Listed, &Option<_>)| Candidate { pinned: item.pinned || kept.is_some(), ..item.into() };
+        let mut candidates = Vec::from_iter(listed.iter().zip(&kept).map(candidate));
+        if let Some(newest) = survey.with(Verdict::Own).next_back().filter(|newest| newest + 1 < listed.len()) {
+            candidates[newest].pinned = true;
+        }
+        for ((seen, window), kept) in all.iter_mut().zip(windows(&candidates, target.keep_days)).zip(kept) {
+            let reason = kept.map_or(window.reason, |(_, reason)| reason.to_owned());
+            (seen.keep_until_ms, seen.keep_reason) = (window.until_ms, Some(reason));
         }
     }
     all
@@ -176,93 +221,139 @@ pub(super) struct Look {
     pub on_data_disk: bool,
     /// When, in Unix milliseconds.
     pub at_ms: u64,
-    /// The backups that are to be believed, the oldest first. After a failure: those that were there before.
+    /// The backups whose records this server has or will get, the oldest first. After a failure: those that were there before.
     pub backups: Vec<Seen>,
     /// The first log record of each of them.
     pub log_firsts: Vec<u64>,
-    /// The epoch in which the newest of them ends.
-    pub newest_epoch: u64,
+    /// The installation's other backups.
+    pub others: Vec<Seen>,
+    /// What they have and this server lacks, unless an admin has given it up.
+    pub losses: Vec<SeenLoss>,
+    /// The names of the backups that have vanished.
+    pub vanished: Vec<String>,
+    /// The ID of this server's restore, while the original server may still be using the target.
+    pub unconfirmed: Option<u64>,
+    /// The server has a history of its own there.
+    pub has_history: bool,
     /// The newest one, when it is not to be believed, and why.
     pub damaged: Option<String>,
-    /// When the newest drill was made, in Unix milliseconds; 0: never.
-    pub drill_ms: u64,
-    /// When the newest good one was; 0: never.
-    pub good_drill_ms: u64,
+    /// The drills of this server's backups.
+    pub drills: DrillResults,
+    /// Since when backups are encrypted for the present keys, in Unix milliseconds, and whether a drill has proven those.
+    pub keys: Option<(u64, bool)>,
     /// How long restoring the newest backup would take.
     pub restore_estimate: Option<RestoreEstimate>,
-    /// The digest of the listing and the signer that all this was derived from; `None` if something was unreadable.
-    pub derived_from: Option<(blake3::Hash, Option<String>)>,
+    /// Every manifest and drill report could be read.
+    pub is_readable: bool,
     /// Why the last look failed.
     pub error: Option<Failure>,
     /// Since when looks fail.
     pub failing_since_ms: Option<u64>,
 }
 
-impl Look {
-    /// Looks at a target; `scratch` is the repository's folder for copies. Drills count that `signer`, the server's own key, has
-    /// signed. Blocks.
-    #[must_use]
-    pub(super) fn take(
-        target: &BackupTarget,
-        (scratch, signer): (&Path, Option<&str>),
-        (before, now_ms): (Option<Self>, u64),
-    ) -> Self {
-        match Self::try_take(target, (scratch, signer), before.as_ref(), now_ms) {
-            Ok(look) => look,
-            Err(error) => {
-                let before = before.unwrap_or_default();
-                let failing_since_ms = before.failing_since_ms.or(Some(now_ms));
-                Self { at_ms: now_ms, error: Some(Failure::from(&error)), failing_since_ms, ..before }
-            }
+/// Records that only backups have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct SeenLoss {
+    pub history: String,
+    /// The newest of those backups.
+    pub backup: String,
+    pub records: u64,
+    pub kind: LossKind,
+}
+
+/// What the reports of drills say.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct DrillResults {
+    /// When the newest drill was made, in Unix milliseconds; 0: never.
+    pub newest_ms: u64,
+    /// When the newest good one was; 0: never.
+    pub good_ms: u64,
+    /// The newest failed one, unless a later drill has passed with the same backup or a newer one.
+    pub failed: Option<DrillReport>,
+}
+
+impl DrillResults {
+    fn of(reports: &[&DrillReport]) -> Self {
+        let newest_ms = |good: bool| reports.iter().filter(|one| one.good || !good).map(|one| one.started_ms).max();
+        let is_answered = |failed: &DrillReport| {
+            reports.iter().any(|one| one.good && one.started_ms >= failed.started_ms && one.backup >= failed.backup)
+        };
+        let failed = reports.iter().filter(|one| !one.good && !is_answered(one)).max_by_key(|one| one.started_ms);
+        Self {
+            newest_ms: newest_ms(false).unwrap_or(0),
+            good_ms: newest_ms(true).unwrap_or(0),
+            failed: failed.map(|report| (*report).clone()),
         }
     }
 
-    fn try_take(
-        target: &BackupTarget,
-        (scratch, signer): (&Path, Option<&str>),
-        before: Option<&Self>,
-        now_ms: u64,
-    ) -> Result<Self, TargetError> {
-        super::mounted::check(target, scratch)?;
-        let repository = open(target, scratch, &CancellationToken::new())?;
-        // The scratch folder is in the data directory.
-        let on_data_disk = matches!(&target.place, Some(BackupPlace::Directory(place)) if target::is_same_disk(Path::new(&place.path), scratch));
-        let derived_from = Some((repository.listing_digest()?, signer.map(str::to_owned)));
-        if let Some(same) = before.filter(|before| before.derived_from == derived_from) {
-            return Ok(Self { at_ms: now_ms, on_data_disk, error: None, failing_since_ms: None, ..same.clone() });
-        }
-        // Without copies every manifest is fetched: slower, not wrong.
-        let cache = Cache::open(scratch).ok();
-        let (listed, drills) = repository.list_with_drills(cache.as_ref())?;
-        let backups = listed.iter().map(Seen::from).filter(|seen| seen.damaged.is_none()).collect();
-        let damaged = listed.last().and_then(|newest| match &newest.manifest {
+    /// The same for a server whose key has this fingerprint.
+    pub(super) fn surveyed(survey: &Survey, signer: Option<&str>) -> Self {
+        Self::of(&own_reports(survey, signer))
+    }
+}
+
+/// The reports that the server's key has signed, except those about backups of another history.
+fn own_reports<'a>(survey: &'a Survey, signer: Option<&str>) -> Vec<&'a DrillReport> {
+    let (contents, signers) = (&survey.contents, signer.into_iter().map(str::to_owned).collect());
+    let is_other = |at: usize| matches!(survey.verdicts[at], Verdict::Lacking | Verdict::Unproven | Verdict::Foreign);
+    let reports = contents.drills.iter().filter_map(|drill| drill.by(&signers).ok());
+    reports.filter(|report| !contents.find(&report.backup).is_some_and(is_other)).collect()
+}
+
+impl Look {
+    /// What a survey shows. Drills count that `signer`, the server's own key, has signed.
+    pub(super) fn of(survey: &Survey, inventory: Inventory, signer: Option<&str>) -> Self {
+        let (contents, reports) = (&survey.contents, own_reports(survey, signer));
+        let with = |verdicts: [Verdict; 2]| {
+            (0..contents.listed.len()).filter(move |at| verdicts.contains(&survey.verdicts[*at]))
+        };
+        let (own, others) = (with([Verdict::Own, Verdict::Ahead]), with([Verdict::Lacking, Verdict::Unproven]));
+        let damaged = contents.listed.last().and_then(|newest| match &newest.manifest {
             Err(ManifestError::TooNew { .. }) | Ok(_) => None,
             Err(error) => Some(format!("{}: {error}", newest.name)),
         });
-        let signers = signer.into_iter().map(str::to_owned).collect();
-        let ours = || drills.iter().filter_map(|drill| drill.by(&signers).ok());
-        let newest = |good: bool| ours().filter(|one| one.good || !good).map(|one| one.started_ms).max().unwrap_or(0);
-        let (drill_ms, good_drill_ms) = (newest(false), newest(true));
-        let good_drill = ours().filter(|one| one.good).max_by_key(|one| one.started_ms);
-        let is_readable = listed.iter().all(|one| one.manifest.is_ok()) && drills.iter().all(|one| one.report.is_ok());
-        Ok(Self {
-            at_ms: now_ms,
-            backups,
-            log_firsts: listed.iter().filter_map(|one| Some(one.manifest.as_ref().ok()?.log_first)).collect(),
-            newest_epoch: listed
-                .iter()
-                .rev()
-                .find_map(|one| Some(one.manifest.as_ref().ok()?.until.epoch))
-                .unwrap_or(0),
+        let losses = survey.losses.iter().filter(|loss| !loss.is_accepted).filter_map(|loss| {
+            let (history, backup) = (contents.histories.of_backup(loss.last)?, &contents.listed[loss.last].name);
+            Some(SeenLoss {
+                history: history.id.clone(),
+                backup: backup.clone(),
+                records: loss.records,
+                kind: loss.kind,
+            })
+        });
+        let newest = own.clone().next_back();
+        let keys_of = |at: usize| contents.manifest(at).map(|manifest| &manifest.recipients);
+        let is_key_proven =
+            own.clone().any(|at| contents.listed[at].drilled && keys_of(at) == newest.and_then(keys_of));
+        let good_drill = reports.iter().copied().filter(|one| one.good).max_by_key(|one| one.started_ms);
+        Self {
+            backups: own.clone().map(|at| Seen::surveyed(survey, at)).collect(),
+            log_firsts: own.filter_map(|at| Some(contents.manifest(at)?.log_first)).collect(),
+            others: others.map(|at| Seen::surveyed(survey, at)).collect(),
+            losses: losses.collect(),
+            vanished: inventory.vanished,
+            unconfirmed: survey.is_unconfirmed().then_some(survey.server.restore),
+            has_history: newest.is_some_and(|at| survey.is_since_restore(at)),
             damaged,
-            drill_ms,
-            good_drill_ms,
-            restore_estimate: RestoreEstimate::of_newest(&listed, good_drill),
-            derived_from: derived_from.filter(|_| is_readable),
-            error: None,
-            failing_since_ms: None,
-            on_data_disk,
-        })
+            drills: DrillResults::of(&reports),
+            keys: inventory.keys_since.map(|(_, since_ms)| (since_ms, is_key_proven)),
+            restore_estimate: newest
+                .and_then(|at| RestoreEstimate::of(&contents.listed, &contents.listed[at].name, good_drill)),
+            is_readable: survey.with(Verdict::Unreadable).next().is_none()
+                && contents.drills.iter().all(|one| one.report.is_ok()),
+            error: survey.require_owner().err().as_ref().map(Failure::from),
+            ..Self::default()
+        }
+    }
+
+    /// What is known after a look has failed.
+    pub(super) fn failed(self, error: &BackupError, now_ms: u64) -> Self {
+        Self {
+            at_ms: now_ms,
+            error: Some(error.into()),
+            failing_since_ms: self.failing_since_ms.or(Some(now_ms)),
+            ..self
+        }
     }
 
     /// The newest backup. One from a time when the clock was ahead says nothing of today.
@@ -296,44 +387,24 @@ pub(super) fn open(target: &BackupTarget, data: &Path, stop: &CancellationToken)
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::drill::DrillReport;
-    use crate::manifest::Signer;
-    use holdfast_core::rows::{BackupPlace, DirectoryPlace};
-
-    fn target(path: &Path) -> BackupTarget {
-        let place = BackupPlace::Directory(DirectoryPlace { path: path.display().to_string() });
-        BackupTarget { name: "disk".to_owned(), enabled: true, place: Some(place), ..BackupTarget::default() }
-    }
 
     #[test]
     fn a_target_that_goes_away_keeps_what_was_seen_and_since_when() {
-        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
-        let _entered = runtime.enter();
-        let dir = tempfile::tempdir().unwrap();
-        let (place, scratch) = (dir.path().join("usb"), dir.path().join("scratch"));
-        std::fs::create_dir_all(place.join("drills")).unwrap();
-        std::fs::create_dir_all(&scratch).unwrap();
-        let (ours, theirs) = (Signer::generate().unwrap(), Signer::generate().unwrap());
-        let report = |started_ms: u64, good: bool, signer: &Signer| {
-            let mut report = DrillReport { started_ms, good, ..DrillReport::begin(None) };
-            std::fs::write(place.join(report.path()), report.signed_bytes(signer)).unwrap();
-            place.join(report.path())
-        };
-        report(1_000_000, true, &ours);
-        report(2_000_000, false, &ours);
-        report(3_000_000, true, &theirs);
-        let forged = report(4_000_000, false, &ours);
-        let text = std::fs::read_to_string(&forged).unwrap();
-        std::fs::write(&forged, text.replace("\"good\": false", "\"good\": true")).unwrap();
-        let name = ours.fingerprint();
-        let look = |before, now_ms| Look::take(&target(&place), (&scratch, Some(&name)), (before, now_ms));
-        let seen = look(None, 5);
-        assert_eq!((seen.drill_ms, seen.good_drill_ms), (2_000_000, 1_000_000), "forged ones do not count");
-        assert_eq!((seen.error.clone(), seen.newest_ms(5)), (None, (0, 0)));
-        assert_eq!(look(None, 6).good_drill_ms, 1_000_000, "from the copies");
-        std::fs::rename(&place, dir.path().join("gone")).unwrap();
-        let lost = look(Some(look(Some(seen.clone()), 6)), 7);
-        assert_eq!((lost.failing_since_ms, lost.good_drill_ms), (Some(6), seen.good_drill_ms));
+        let seen = Look { backups: vec![Seen::default()], ..Look::default() };
+        let error = BackupError::Target(TargetError::NotThere("usb".to_owned()));
+        let lost = seen.failed(&error, 6).failed(&error, 7);
+        assert_eq!((lost.failing_since_ms, lost.at_ms, lost.backups.len()), (Some(6), 7, 1));
         assert_eq!(lost.error.unwrap().code, "target_not_there");
+    }
+
+    #[test]
+    fn only_a_later_good_drill_of_the_same_or_a_newer_backup_answers_a_failed_one() {
+        let report = |started_ms, backup, good| DrillReport { started_ms, good, ..DrillReport::begin(Some(backup)) };
+        let (before, failed) = (report(1, "b3", true), report(2, "b2", false));
+        let is_open = |later: &DrillReport| DrillResults::of(&[&before, &failed, later]).failed.is_some();
+        assert!(is_open(&before) && is_open(&report(3, "b1", true)) && is_open(&report(3, "b3", false)));
+        assert!(!is_open(&report(3, "b2", true)) && !is_open(&report(3, "b3", true)));
+        let results = DrillResults::of(&[&before, &failed]);
+        assert_eq!((results.newest_ms, results.good_ms), (2, 1));
     }
 }

@@ -5,12 +5,16 @@
 //! - What somebody asks for runs on the node that was asked; two that meet in one repository end with
 //!   `repository_changed`, and nothing is lost.
 
+mod ahead;
 mod alarms;
 mod coming;
 mod drills;
 mod due;
 mod duty;
 mod failing;
+mod guard;
+mod histories;
+mod inventory;
 mod jobs;
 mod look;
 mod lost;
@@ -43,8 +47,10 @@ use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+pub use ahead::RecordsAhead;
 pub use alarms::Alarm;
 pub use coming::{Coming, ComingKind};
+pub use histories::{HistorySummary, Origin, Relation};
 pub use jobs::{Job, JobKind, JobOutcome, JobState};
 pub use look::{Seen, SeenDrill};
 pub use others::AllJobs;
@@ -54,12 +60,15 @@ pub use status::BackupStatus;
 pub use status::TargetStatus;
 pub use work::{pruned, verified};
 
+use super::BackupError;
 use super::crypt::Identity;
 use super::manifest::Signer;
+use super::repository::survey::Survey;
+use super::repository::{Memory, Repository};
 use super::target::{Finding, Report};
-use super::{BackupError, repository::Repository};
 use crate::limits::{
-    BACKUP_LOOK_SECONDS, BACKUP_PRUNE_SECONDS, BACKUP_STOP_MS_MAX, BACKUP_TICK_MS, BACKUP_WATCHED_SECONDS,
+    BACKUP_LOOK_AGAIN_MS_MAX, BACKUP_LOOK_SECONDS, BACKUP_PRUNE_SECONDS, BACKUP_STOP_MS_MAX, BACKUP_TICK_MS,
+    BACKUP_WATCHED_SECONDS,
 };
 use due::{Done, Plan};
 use duty::{Duty, PairFacts};
@@ -92,7 +101,9 @@ pub struct BackupOptions {
 /// What is remembered of a target while the node runs.
 #[derive(Clone, Default)]
 struct Held {
-    look: Option<Look>,
+    look: Option<Arc<Look>>,
+    /// What the repository had when it was read last.
+    memory: Memory,
     /// A look is under way.
     looking: bool,
     looked_ms: u64,
@@ -116,7 +127,7 @@ impl Held {
             any_ms,
             // What happened while the clock was ahead holds nothing back now that it is right.
             looked_ms: past(self.looked_ms),
-            drill_ms: past(self.look.as_ref().map_or(0, |look| look.drill_ms)),
+            drill_ms: past(self.look.as_ref().map_or(0, |look| look.drills.newest_ms)),
             failures: self.failures,
             failed_ms: past(self.failed_ms),
             full_failures: self.full_failures,
@@ -161,6 +172,13 @@ pub enum ServiceError {
     Backup(BackupError),
     /// A target was tried out and does not do what backups need.
     Unfit(Finding),
+    /// It would put a backup at risk, or does not apply.
+    Refused {
+        /// Stable, for programs.
+        code: &'static str,
+        /// For people.
+        text: String,
+    },
     /// The state cannot be read.
     State(ViewError),
     /// The work ended unexpectedly.
@@ -180,6 +198,7 @@ impl ServiceError {
             // What was tried has a short word; what the target said has a code of its own.
             Self::Unfit(found) if found.code.starts_with("target_") => found.code,
             Self::Unfit(_) => "target_unfit",
+            Self::Refused { code, .. } => code,
             Self::State(_) | Self::Broken(_) => "internal",
         }
     }
@@ -195,7 +214,7 @@ impl std::fmt::Display for ServiceError {
             Self::Backup(error) => error.fmt(f),
             Self::Unfit(found) => f.write_str(&found.text),
             Self::State(error) => error.fmt(f),
-            Self::Broken(why) => f.write_str(why),
+            Self::Broken(text) | Self::Refused { text, .. } => f.write_str(text),
         }
     }
 }
@@ -264,7 +283,7 @@ impl BackupService {
             let look = held.get(&target.name).and_then(|held| held.look.as_ref());
             look.and_then(|look| look.backups.last()).map_or(0, |newest| newest.index)
         };
-        settings.targets.iter().filter(|target| target.enabled).map(of).min()
+        settings.targets.iter().filter(|target| target.enabled).map(of).min().filter(|_| !self.is_rehearsal())
     }
 
     /// Notes that the log had to be trimmed before the backups had it, or that this is over.
@@ -309,6 +328,9 @@ impl BackupService {
         keys: Vec<Identity>,
     ) -> Result<Job, ServiceError> {
         let target = self.target(target)?;
+        if !matches!(work, JobKind::Verify { .. }) {
+            self.require_no_rehearsal()?;
+        }
         // Held until the keys are there: the job may begin at once.
         let mut given = self.0.keys.lock();
         let job = self.0.board.add(work, (&target.name, cause), now_ms()).map_err(|_| ServiceError::Busy)?;
@@ -356,13 +378,40 @@ impl BackupService {
         done.await.map_err(|error| ServiceError::Broken(error.to_string()))?.map_err(ServiceError::Backup)
     }
 
+    /// The same with a survey of the repository. It does not wait for a job that runs there.
+    async fn with_survey<T: Send + 'static>(
+        &self,
+        target: &str,
+        work: impl FnOnce(&Repository, &Survey) -> Result<T, ServiceError> + Send + 'static,
+    ) -> Result<T, ServiceError> {
+        let (service, name, memory) = (self.clone(), target.to_owned(), self.memory(target).fork());
+        self.with_repository(target, move |repository| {
+            let contents = repository.clone().with_memory(memory).contents(None)?;
+            Ok(work(repository, &service.survey(&name, contents)?))
+        })
+        .await?
+    }
+
+    fn memory(&self, target: &str) -> Memory {
+        self.0.held.lock().get(target).map(|held| held.memory.clone()).unwrap_or_default()
+    }
+
     /// The backups on a target, the oldest first, also those that are not to be believed.
     ///
     /// # Errors
     /// [`ServiceError`].
     pub async fn list(&self, target: &str) -> Result<Vec<Seen>, ServiceError> {
+        Ok(self.list_with_histories(target).await?.0)
+    }
+
+    /// The same with the histories that they form.
+    ///
+    /// # Errors
+    /// [`ServiceError`].
+    pub async fn list_with_histories(&self, target: &str) -> Result<(Vec<Seen>, Vec<HistorySummary>), ServiceError> {
         let settings = self.target(target)?;
-        self.with_repository(target, move |repository| Ok(look::seen(&repository.list(None)?, &settings))).await
+        self.with_survey(target, move |_, survey| Ok((look::seen(survey, &settings), HistorySummary::surveyed(survey))))
+            .await
     }
 
     /// The drills whose reports lie on a target, the newest first.
@@ -392,9 +441,10 @@ impl BackupService {
     /// # Errors
     /// [`ServiceError`].
     pub async fn pin(&self, target: &str, (backup, pinned): (String, bool)) -> Result<(), ServiceError> {
-        self.with_repository(target, move |repository| match pinned {
-            true => repository.pin(&backup),
-            false => repository.unpin(&backup),
+        self.require_no_rehearsal()?;
+        self.with_survey(target, move |repository, survey| {
+            Self::check_pin(survey, &backup, pinned)?;
+            if pinned { repository.pin(&backup) } else { repository.unpin(&backup) }.map_err(ServiceError::Backup)
         })
         .await?;
         let (service, target) = (self.clone(), self.target(target)?);
@@ -408,8 +458,9 @@ impl BackupService {
     /// # Errors
     /// [`ServiceError::Unfit`] when backups cannot be made there; other [`ServiceError`]s.
     pub async fn test(&self, target: &BackupTarget) -> Result<Report, ServiceError> {
-        let (target, data) = (target.clone(), self.0.options.data.clone());
-        let tried = tokio::task::spawn_blocking(move || status::try_target(&target, &data));
+        self.require_no_rehearsal()?;
+        let (service, target) = (self.clone(), target.clone());
+        let tried = tokio::task::spawn_blocking(move || service.try_target(&target));
         tried.await.map_err(|error| ServiceError::Broken(error.to_string()))?
     }
 
@@ -457,6 +508,9 @@ impl BackupService {
         self.report_targets();
         for target in settings.targets.iter().filter(|target| target.enabled) {
             self.look_if_old(target, now);
+            if self.is_rehearsal() {
+                continue;
+            }
             if duty.is_here() || self.stands_in(target, (&plan, now)).await {
                 self.begin_for_scrub(&plan, target, now)?;
                 self.begin_due(&plan, target, now);
@@ -513,14 +567,47 @@ impl BackupService {
         }
     }
 
+    /// Does something in a target's lane, and then looks at the target. If a job or the target takes long, both go on in the background, and
+    /// this returns [`ServiceError::Busy`].
+    async fn look_again(
+        &self,
+        target: &str,
+        first: impl FnOnce(&CancellationToken) -> Result<(), ServiceError> + Send + 'static,
+    ) -> Result<(), ServiceError> {
+        let (service, target) = (self.clone(), self.target(target)?);
+        let looked = tokio::task::spawn_blocking(move || {
+            let lane = service.0.held.lock().entry(target.name.clone()).or_default().lane.clone();
+            let _lane = lane.lock();
+            first(&CancellationToken::new()).map(|()| service.look_in_lane(&target))
+        });
+        match tokio::time::timeout(Duration::from_millis(BACKUP_LOOK_AGAIN_MS_MAX), looked).await {
+            Ok(looked) => looked.map_err(|error| ServiceError::Broken(error.to_string()))?,
+            Err(_late) => Err(ServiceError::Busy),
+        }
+    }
+
     fn look_in_lane(&self, target: &BackupTarget) {
-        let before = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
-        // Settings that cannot be read stop the node; until then no drill counts.
-        let signer = self.settings().ok().and_then(|settings| status::signer(&settings));
-        let scratch = self.scratch(&target.name);
-        let look = Look::take(target, (&scratch, signer.as_deref()), (before, now_ms()));
+        let opened = self.open_in_lane(target, &CancellationToken::new());
+        self.note_look(target, opened.as_ref().map(|(repository, survey)| (repository, survey)));
+    }
+
+    fn note_look(&self, target: &BackupTarget, opened: Result<(&Repository, &Survey), &BackupError>) {
+        let look = match opened {
+            Ok((repository, survey)) => {
+                // Settings that cannot be read stop the node; until then no drill counts.
+                let signer = self.signer().ok().flatten();
+                let on_data_disk = matches!(&target.place, Some(rows::BackupPlace::Directory(place))
+                    if super::target::is_same_disk(place.path.as_ref(), &self.0.options.data));
+                let look = Look::of(survey, self.observe(target, repository, survey), signer.as_deref());
+                Look { at_ms: now_ms(), on_data_disk, ..look }
+            }
+            Err(error) => {
+                let before = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
+                Arc::unwrap_or_clone(before.unwrap_or_default()).failed(error, now_ms())
+            }
+        };
         if let Some(held) = self.0.held.lock().get_mut(&target.name) {
-            held.look = Some(look);
+            held.look = Some(Arc::new(look));
         }
     }
 
@@ -582,23 +669,35 @@ impl BackupService {
         }
         let lane = self.0.held.lock().entry(target.name.clone()).or_default().lane.clone();
         let _lane = lane.lock();
+        let (repository, survey) = match self.open_in_lane(target, cancel) {
+            Ok(opened) => opened,
+            // Whoever stops a job may do so because its target does not answer.
+            Err(_) if cancel.is_cancelled() => return BackupError::Cancelled.into(),
+            Err(error) => {
+                self.note_look(target, Err(&error));
+                return error.into();
+            }
+        };
+        // Before the job changes anything: it may cover up what has vanished.
+        self.observe(target, &repository, &survey);
         let work = Work {
+            service: self,
             options: &self.0.options,
             settings: &settings,
             target,
+            survey: &survey,
             organisation: organisation.organisation.clone(),
-            zone: &organisation.time_zone,
             scratch: self.scratch(&target.name),
-            now_ms: now_ms(),
             keys,
         };
         let tell = |progress| self.0.board.progress(job.id, progress);
-        let ended = work.carry_out(job, (&tell, cancel));
+        let ended = work.carry_out((job, &repository), (&tell, cancel));
         if matches!(job.work, JobKind::Backup { .. }) && ended.state == JobState::Done {
-            self.store_list_now(target, cancel);
-        }
-        // Whoever stops a job may do so because its target does not answer.
-        if !cancel.is_cancelled() {
+            self.store_list_now(target, survey.is_unconfirmed().then_some(survey.server.restore), cancel);
+            // The run has just read the repository.
+            let after = self.survey(&target.name, self.memory(&target.name).latest());
+            self.note_look(target, after.as_ref().map(|after| (&repository, after)));
+        } else if !cancel.is_cancelled() {
             self.look_in_lane(target);
         }
         ended

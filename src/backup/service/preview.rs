@@ -1,15 +1,13 @@
 //! What a retention would do that nobody has saved yet, decided by the code that prunes. Must never change anything on a target.
 
-use holdfast_base::clock::now_ms;
 use holdfast_core::rows::BackupRetention;
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::work::what_stays;
 use super::{BackupService, ServiceError};
-use crate::repository::{Decision, Listed, PruneOptions};
+use crate::manifest::time_of;
+use crate::repository::{Decision, Listed};
 
 /// The code of a backup that stays because there is no rule that would let any go.
 const NO_RULE: &str = "no_rule";
@@ -27,17 +25,15 @@ pub struct Kept {
     /// Why it stays; empty when it goes. `newest`, `drilled` (the newest that a drill restored), `pinned` and `unreadable` stay by any
     /// rules. `last`, `hourly`, `daily`, `weekly`, `monthly`: this rule keeps it. `needed_by`: one that stays rests on it. `too_young`:
     /// its days on an append-only target are not over. `append_only`: nothing is removed there. `no_rule`: all stay.
+    /// `last_copy`: it may have records that this server lacks. `held`: those were given up, but a legal hold exists. `other_history`: the
+    /// original of this restored server may need it. `other_installation`, `ahead`: another installation or node made it.
     #[schema(value_type = Vec<String>)]
     pub why: Vec<&'static str>,
 }
 
 /// When a backup was begun: by its manifest, else by its name.
 fn made_ms(listed: &Listed) -> u64 {
-    let named = || {
-        let (time, _) = listed.name.split_once('-')?;
-        u64::try_from(time.parse::<Timestamp>().ok()?.as_millisecond()).ok()
-    };
-    listed.manifest.as_ref().map_or_else(|_| named().unwrap_or(0), |manifest| manifest.started_ms)
+    listed.manifest.as_ref().map_or_else(|_| time_of(&listed.name).unwrap_or(0), |manifest| manifest.started_ms)
 }
 
 impl BackupService {
@@ -47,14 +43,11 @@ impl BackupService {
     /// [`ServiceError`].
     pub async fn preview(&self, target: &str, retention: BackupRetention) -> Result<Vec<Kept>, ServiceError> {
         let keep = what_stays(&self.target(target)?, retention);
-        let zone = self.time_zone().map_err(ServiceError::State)?;
-        self.with_repository(target, move |repository| {
-            let listed = repository.list(None)?;
-            let decisions = match keep {
-                Some(keep) => {
-                    let zone = TimeZone::get(&zone).unwrap_or(TimeZone::UTC);
-                    repository.decide(&listed, &PruneOptions { keep, zone, now_ms: now_ms(), dry_run: true })
-                }
+        let options = keep.map(|keep| self.prune_options(keep, true));
+        self.with_survey(target, move |repository, survey| {
+            let listed = &survey.contents.listed;
+            let decisions = match options {
+                Some(options) => repository.decide_for(survey, &options),
                 None => listed.iter().map(stays).collect(),
             };
             let kept = |(listed, decision): (&Listed, Decision)| Kept {

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_core::failover::Epoch;
-use holdfast_core::ids::first_id_at;
 use holdfast_core::keys::Key;
-use holdfast_core::retention::{self, manifest};
+use holdfast_core::retention::manifest;
 use holdfast_core::rows::{BackupTarget, Reference};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use parking_lot::Mutex;
@@ -15,9 +13,9 @@ use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look, mounted};
 use crate::crypt::Recipient;
-use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RESTORE_EPOCH_STEP, RETENTION_LIST_REST_FACTOR};
+use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
-use crate::retention_list::{Origin, RetentionList, local_path};
+use crate::retention_list::{Origin, RetentionList, folder, local_path};
 
 /// What this node has stored.
 #[derive(Default)]
@@ -30,6 +28,8 @@ pub(super) struct Lists {
 
 struct Attempt {
     list: Arc<RetentionList>,
+    /// The restore whose folder it goes to.
+    unconfirmed: Option<u64>,
     failed: Option<Instant>,
     is_running: bool,
 }
@@ -66,46 +66,43 @@ impl BackupService {
             || list.write_local(&options.data).is_ok())
     }
 
-    /// Whether this server was restored, and since then has neither been confirmed nor stored a backup on the target. The original server may
-    /// still be using it.
-    pub(super) fn may_be_rehearsal(&self, look: &look::Look) -> Result<bool, ViewError> {
-        let view = self.0.options.node.projection();
-        let Some(restore) = view.row::<Reference>(Key::LastRestore)? else { return Ok(false) };
-        let [stored, own] =
-            [look.newest_epoch, view.applied().epoch].map(|epoch| Epoch(epoch).number() / RESTORE_EPOCH_STEP);
-        let is_foreign = |newest: &look::Seen| stored != own || first_id_at(newest.until_ms + 1) <= restore.id;
-        Ok(retention::state(view)?.is_none_or(|state| state.restored) && look.backups.last().is_some_and(is_foreign))
-    }
-
     /// Stores a changed list in the background, also while a long job runs on the target.
     pub(super) fn store_list_if_changed(&self, target: &BackupTarget) {
         let Some(list) = self.0.lists.current.try_lock().and_then(|current| current.clone()) else { return };
         // An unreachable target has its own alarm, and an empty one gets the list with its first backup.
-        let is_ready = |look: &look::Look| {
-            look.error.is_none() && !look.backups.is_empty() && matches!(self.may_be_rehearsal(look), Ok(false))
+        let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
+        let is_ready = |look: &Arc<look::Look>| {
+            look.error.is_none() && !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none())
         };
-        if !self.0.held.lock().get(&target.name).and_then(|held| held.look.as_ref()).is_some_and(is_ready) {
-            return;
-        }
+        let Some(unconfirmed) = look.filter(is_ready).map(|look| look.unconfirmed) else { return };
         let mut attempts = self.0.lists.attempts.lock();
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
         let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= BACKUP_RETRY_SECONDS);
-        if last.is_none_or(|last| !last.is_running && (is_retry_due || !Arc::ptr_eq(&last.list, &list))) {
-            attempts.insert(target.name.clone(), Attempt { list: list.clone(), failed, is_running: true });
+        if last.is_none_or(|last| {
+            !last.is_running && (is_retry_due || !Arc::ptr_eq(&last.list, &list) || last.unconfirmed != unconfirmed)
+        }) {
+            attempts.insert(target.name.clone(), Attempt { list: list.clone(), unconfirmed, failed, is_running: true });
             let (service, target) = (self.clone(), target.clone());
-            tokio::task::spawn_blocking(move || service.store_list(&target, list, &CancellationToken::new()));
+            tokio::task::spawn_blocking(move || {
+                service.store_list(&target, (list, unconfirmed), &CancellationToken::new())
+            });
         }
     }
 
     /// Checks the target's list as part of a backup, and replaces it if it is old or damaged.
-    pub(super) fn store_list_now(&self, target: &BackupTarget, cancel: &CancellationToken) {
+    pub(super) fn store_list_now(&self, target: &BackupTarget, unconfirmed: Option<u64>, cancel: &CancellationToken) {
         if let Some(list) = self.refresh_list().ok().and_then(|_| self.0.lists.current.lock().clone()) {
-            self.store_list(target, list, cancel);
+            self.store_list(target, (list, unconfirmed), cancel);
         }
     }
 
-    fn store_list(&self, target: &BackupTarget, list: Arc<RetentionList>, cancel: &CancellationToken) {
+    fn store_list(
+        &self,
+        target: &BackupTarget,
+        (list, unconfirmed): (Arc<RetentionList>, Option<u64>),
+        cancel: &CancellationToken,
+    ) {
         let store = || -> Result<(), Box<dyn std::error::Error>> {
             let settings = self.settings()?;
             let recipients: Vec<Recipient> =
@@ -115,11 +112,12 @@ impl BackupService {
             }
             let signer = Signer::from_pkcs8(&settings.signing_key.unwrap_or_default().bytes)?;
             mounted::check(target, &self.scratch(&target.name))?;
-            Ok(list.store(&look::open(target, &self.0.options.data, cancel)?, &signer, &recipients)?)
+            let repository = look::open(target, &self.0.options.data, cancel)?;
+            Ok(list.store((&repository, &folder(unconfirmed)), &signer, &recipients)?)
         };
         let stored = store()
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
-        let attempt = Attempt { list, failed: stored.is_err().then(Instant::now), is_running: false };
+        let attempt = Attempt { list, unconfirmed, failed: stored.is_err().then(Instant::now), is_running: false };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
     }
 

@@ -72,7 +72,11 @@ impl BackupService {
         };
         let was_idle =
             done.looked_ms > scrubbed.scrub.started_ms && now < done.looked_ms + BACKUP_CONTINUOUS_SECONDS * 1_000;
-        if look.error.is_some() || now < done.rests_until_ms() || was_idle || self.may_be_rehearsal(look)? {
+        if look.error.is_some()
+            || now < done.rests_until_ms()
+            || was_idle
+            || look.unconfirmed.is_some() && !look.has_history
+        {
             return Ok(());
         }
         let full = look.backups.last().is_some_and(|newest| newest.index >= log_end);
@@ -101,7 +105,7 @@ impl BackupService {
             match look {
                 _ if !target.enabled => waiting(ScrubReason::Unreachable, None),
                 None => waiting(ScrubReason::Working, Some(self.0.started_ms)),
-                Some(look) if look.error.is_some() || look.derived_from.is_none() => {
+                Some(look) if look.error.is_some() || !look.is_readable => {
                     waiting(ScrubReason::Unreachable, look.failing_since_ms)
                 }
                 // A first backup may be on its way with older data.
@@ -121,7 +125,9 @@ fn forecast(
     (settings, plan, target): (&Backups, &Plan, &BackupTarget),
     now: u64,
 ) -> Option<OlderBackups> {
-    let older = scrubbed.older(look);
+    // Another history has not been through this scrub.
+    let mut older = Vec::from_iter(scrubbed.older(look).into_iter().chain(&look.others));
+    older.sort_by_key(|seen| &seen.name);
     let newest = *older.last()?;
     let mut names = Vec::from_iter(older.iter().filter(|seen| seen.pinned).map(|seen| seen.name.clone()));
     if !names.is_empty() {
@@ -130,7 +136,9 @@ fn forecast(
     let from_ms = newest.started_ms.max(scrubbed.scrub.started_ms);
     // The chain that holds removed data still grows, so its date would move for ever.
     let is_stuck = look.backups.last() == Some(newest) && now > scrubbed.scrub.started_ms + 2 * DAY_MS;
-    let kept_ms = match work::what_stays(target, settings.retention.unwrap_or_default()).filter(|_| !is_stuck) {
+    let kept_ms = match work::what_stays(target, settings.retention.unwrap_or_default())
+        .filter(|_| !is_stuck && look.unconfirmed.is_none())
+    {
         Some(Keep::Days(days)) => Some(u64::from(days) * DAY_MS),
         Some(Keep::Counts(policy)) if !target.append_only => {
             plan.longest_gap_ms(&target.name, now).map(|gap_ms| kept_ms_max(&policy, gap_ms))

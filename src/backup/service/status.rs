@@ -1,7 +1,5 @@
 //! What an operator sees of the backups: who makes them, what each target holds, what comes next, what is wrong.
 
-use std::path::Path;
-
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::metrics;
 use holdfast_core::rows::{BackupTarget, Backups, Secret};
@@ -17,6 +15,7 @@ use crate::crypt::read_identities;
 use crate::job::Notes;
 use crate::limits::BACKUP_NEXT_RUNS;
 use crate::manifest::Signer;
+use crate::repository::Repository;
 use crate::restore::RestoreEstimate;
 use crate::target::{self, Level, Patience, Report, TargetError};
 
@@ -49,6 +48,9 @@ pub struct TargetStatus {
     /// How long restoring the newest backup would take; omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restore_estimate: Option<RestoreEstimate>,
+    /// How many backups that retention keeps have vanished from it; omitted if none has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub vanished: Option<usize>,
 }
 
 /// When something will be begun.
@@ -99,9 +101,12 @@ impl BackupService {
             settings.targets.iter().map(|target| of(target, held.get(&target.name), (&plan, now))).collect();
         let duty = *self.0.duty.lock();
         let alarms = self.alarms(&settings, now);
-        let next = plan.upcoming(now, BACKUP_NEXT_RUNS).into_iter();
+        let next = plan.upcoming(now, BACKUP_NEXT_RUNS).into_iter().filter(|_| !self.is_rehearsal());
         Ok(BackupStatus {
-            summary: summary(&settings, &targets, (alarms.len(), !self.only_on_data_disk(&settings).is_empty())),
+            summary: match self.is_rehearsal() {
+                true => "this server is a rehearsal, and makes no backups".to_owned(),
+                false => summary(&settings, &targets, (alarms.len(), !self.only_on_data_disk(&settings).is_empty())),
+            },
             works_here: duty.is_here(),
             reason: duty.reason(),
             paused: plan.is_paused(now),
@@ -118,8 +123,12 @@ impl BackupService {
     #[must_use]
     pub fn last_drill(&self) -> Option<(u64, bool)> {
         let held = self.0.held.lock();
-        let looks = held.values().filter_map(|held| held.look.as_ref()).filter(|look| look.drill_ms > 0);
-        looks.map(|look| (look.drill_ms, look.good_drill_ms == look.drill_ms)).max()
+        let looks = held
+            .values()
+            .filter_map(|held| held.look.as_ref())
+            .map(|look| &look.drills)
+            .filter(|drills| drills.newest_ms > 0);
+        looks.map(|drills| (drills.newest_ms, drills.good_ms == drills.newest_ms)).max()
     }
 
     /// What is wrong now; nothing when the settings cannot be read, which stops the node anyway.
@@ -129,6 +138,9 @@ impl BackupService {
     }
 
     pub(super) fn alarms(&self, settings: &Backups, now: u64) -> Vec<Alarm> {
+        if self.is_rehearsal() {
+            return Vec::new();
+        }
         let held = self.0.held.lock();
         let looks: Vec<_> = held.iter().filter_map(|(name, held)| Some((name.clone(), held.look.clone()?))).collect();
         let failing: Vec<_> = held.iter().filter_map(|(name, held)| Some((name.clone(), held.failing()?))).collect();
@@ -203,8 +215,12 @@ impl BackupService {
 
 /// The fingerprint of the key that signs; `None` before the first settings.
 pub(super) fn signer(settings: &Backups) -> Option<String> {
+    signing_key(settings).map(|key| key.fingerprint())
+}
+
+pub(super) fn signing_key(settings: &Backups) -> Option<Signer> {
     let key = settings.signing_key.as_ref().filter(|key| Secret::is_set(Some(key)))?;
-    Some(Signer::from_pkcs8(&key.bytes).ok()?.fingerprint())
+    Signer::from_pkcs8(&key.bytes).ok()
 }
 
 fn of(target: &BackupTarget, held: Option<&Held>, (plan, now): (&Plan, u64)) -> TargetStatus {
@@ -221,8 +237,9 @@ fn of(target: &BackupTarget, held: Option<&Held>, (plan, now): (&Plan, u64)) -> 
         newest: backups.last().cloned(),
         newest_full_ms: look.and_then(|look| time(look.newest_ms(now).0)),
         drill_due: held.is_some_and(|held| plan.drill_due(&held.done(now), now)),
-        good_drill_ms: look.and_then(|look| time(look.good_drill_ms)),
+        good_drill_ms: look.and_then(|look| time(look.drills.good_ms)),
         restore_estimate: look.and_then(|look| look.restore_estimate),
+        vanished: look.map(|look| look.vanished.len()).filter(|count| *count > 0),
         rests_until_ms: held.and_then(|held| time(held.done(now).rests_until_ms())),
     }
 }
@@ -245,15 +262,27 @@ fn summary(settings: &Backups, targets: &[TargetStatus], (alarms, on_data_disk):
     format!("{state}: {} target{plural}, {sealed}", enabled.len())
 }
 
-/// Tries out what backups need, by a file that is removed again; `data` is this node's data directory.
-pub(super) fn try_target(target: &BackupTarget, data: &Path) -> Result<Report, ServiceError> {
-    let of_target = |error: TargetError| ServiceError::Backup(error.into());
-    let place = target.place.as_ref().ok_or_else(|| of_target(TargetError::NotThere(target.name.clone())))?;
-    // Somebody waits for the answer.
-    let place = target::open_with(place, Patience::short()).map_err(of_target)?;
-    let report = place.append_only(target.append_only).probe(Some(data));
-    match report.findings.iter().find(|finding| finding.level == Level::Bad) {
-        Some(bad) => Err(ServiceError::Unfit(bad.clone())),
-        None => Ok(report),
+impl BackupService {
+    /// Tries out what backups need, by a file that is removed again. Another installation's repository is refused untouched.
+    pub(super) fn try_target(&self, target: &BackupTarget) -> Result<Report, ServiceError> {
+        let of_target = |error: TargetError| ServiceError::Backup(error.into());
+        let place = target.place.as_ref().ok_or_else(|| of_target(TargetError::NotThere(target.name.clone())))?;
+        // Somebody waits for the answer.
+        let place = target::open_with(place, Patience::short()).map_err(of_target)?;
+        let repository = Repository::new(place.clone(), true).with_memory(self.memory(&target.name).fork());
+        match repository.contents(None) {
+            Ok(contents) => {
+                let owned = self.survey(&target.name, contents).and_then(|survey| survey.require_owner());
+                owned.map_err(ServiceError::Backup)?;
+            }
+            Err(error @ TargetError::Unreachable { .. }) => return Err(of_target(error)),
+            // The probe says more exactly what is wrong.
+            Err(_) => {}
+        }
+        let report = place.append_only(target.append_only).probe(Some(&self.0.options.data));
+        match report.findings.iter().find(|finding| finding.level == Level::Bad) {
+            Some(bad) => Err(ServiceError::Unfit(bad.clone())),
+            None => Ok(report),
+        }
     }
 }

@@ -3,29 +3,31 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use holdfast_core::rows::{BackupPlace, BackupRetention, BackupTarget, Backups, Secret};
-use jiff::tz::TimeZone;
+use holdfast_core::rows::{BackupPlace, BackupRetention, BackupTarget, Backups};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::jobs::{Job, JobKind, JobOutcome, JobProgress, JobState};
-use super::{BackupOptions, look, lost, mounted};
+use super::look::DrillResults;
+use super::{BackupOptions, BackupService, lost, status};
 use crate::crypt::{CryptError, Identity, Recipient};
 use crate::job::Damage;
 use crate::job::{self, Extra, Facts, Source};
 use crate::manifest::{BackupKind, Signer};
-use crate::repository::{Keep, Policy, PruneOptions, PruneReport, Repository, VerifyReport, Wrong};
+use crate::repository::survey::{Survey, Verdict};
+use crate::repository::{Contents, Keep, Policy, PruneReport, Repository, VerifyReport, Wrong, chain};
 use crate::{BackupError, Pace, Progress, Watch, program};
 
 /// What a job works with.
 pub(super) struct Work<'a> {
+    pub(super) service: &'a BackupService,
     pub(super) options: &'a BackupOptions,
     pub(super) settings: &'a Backups,
     pub(super) target: &'a BackupTarget,
     pub(super) organisation: String,
-    pub(super) zone: &'a str,
+    /// The repository as the job found it.
+    pub(super) survey: &'a Survey,
     pub(super) scratch: PathBuf,
-    pub(super) now_ms: u64,
     /// What came with the job to decrypt backups with.
     pub(super) keys: Mutex<Vec<Identity>>,
 }
@@ -65,23 +67,22 @@ impl Work<'_> {
     /// Carries out a job; `tell` is told how far it is.
     pub(super) fn carry_out(
         &self,
-        job: &Job,
+        (job, repository): (&Job, &Repository),
         (tell, cancel): (&(dyn Fn(JobProgress) + Sync), &CancellationToken),
     ) -> Ended {
         let progress = |progress: &Progress| tell(JobProgress::from(progress));
         let pace = Pace::beside(self.options.node.log());
         let watch = Watch { progress: &progress, cancel, pace: Some(&pace) };
-        let opened = mounted::check(self.target, &self.scratch)
-            .and_then(|()| look::open(self.target, &self.options.data, cancel));
-        let repository = match opened {
-            Ok(repository) => repository,
-            Err(error) => return BackupError::from(error).into(),
-        };
+        if !matches!(job.work, JobKind::Verify { .. })
+            && let Err(error) = self.survey.require_owner()
+        {
+            return error.into();
+        }
         let ended = match &job.work {
-            JobKind::Backup { full } => self.back_up(&repository, *full, watch),
-            JobKind::Verify { backup } => verify(&repository, backup.as_deref(), watch),
-            JobKind::Prune { dry_run } => self.prune(&repository, *dry_run, watch),
-            JobKind::Drill { backup } => Ok(self.drill((&repository, backup.as_deref()), (tell, cancel))),
+            JobKind::Backup { full } => self.back_up(repository, *full, watch),
+            JobKind::Verify { backup } => verify(repository, backup.as_deref(), watch),
+            JobKind::Prune { dry_run } => self.prune(repository, *dry_run, watch),
+            JobKind::Drill { backup } => Ok(self.drill((repository, backup.as_deref()), (tell, cancel))),
         };
         let ended = ended.unwrap_or_else(Ended::from);
         if cancel.is_cancelled() && ended.state == JobState::Failed {
@@ -100,12 +101,24 @@ impl Work<'_> {
 
     /// After damage was found: lists all of it for the run, and says whether the newest backup is affected.
     fn find_damage(&self, repository: &Repository, watch: Watch<'_>) -> Result<bool, BackupError> {
-        // Nothing can be replaced on an append-only target.
-        let Some(damage) = Damage::read(&self.scratch).filter(|_| !self.target.append_only) else { return Ok(false) };
+        let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return Ok(false) };
         let report = repository.verify(None, watch)?;
         Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), ..damage }
             .write(&self.scratch);
-        Ok(report.backups.iter().max().is_some_and(|newest| !report.good.contains(newest)))
+        let newest = self.survey.with(Verdict::Own).next_back().map(|at| &self.survey.contents.listed[at].name);
+        Ok(newest.is_some_and(|newest| !report.good.contains(newest)))
+    }
+
+    /// Whether a backup that an incremental one would depend on has failed its drill. Missing files are stored again by any backup.
+    fn has_failed_drill(&self) -> bool {
+        let (contents, signer) = (&self.survey.contents, status::signer(self.settings));
+        let failed = DrillResults::surveyed(self.survey, signer.as_deref()).failed;
+        let failed =
+            failed.filter(|report| report.failure.as_ref().is_some_and(|failure| failure.code != "files_missing"));
+        failed.zip(self.survey.current()).is_some_and(|(failed, history)| {
+            let found = chain(&contents.listed, &contents.listed[history.tip()].name).unwrap_or_default();
+            found.iter().any(|(item, _)| item.name == failed.backup)
+        })
     }
 
     fn back_up(&self, repository: &Repository, full: bool, watch: Watch<'_>) -> Result<Ended, BackupError> {
@@ -115,26 +128,23 @@ impl Work<'_> {
             let text = "backups must be encrypted, but the settings have no public key".to_owned();
             return Ok(Ended::failed("backup_key_missing", text));
         }
-        let key = self.settings.signing_key.as_ref().filter(|key| Secret::is_set(Some(key)));
-        let Some(signer) = key.and_then(|key| Signer::from_pkcs8(&key.bytes).ok()) else {
+        let Some(signer) = status::signing_key(self.settings) else {
             let text = "the settings have no signing key; save them once more".to_owned();
             return Ok(Ended::failed("signing_key_missing", text));
         };
-        if let Err(error) = lost::pin_last_copies(self.options, &self.target.name, repository) {
+        if let Err(error) = lost::pin_last_copies(self.options, &self.target.name, (repository, self.survey)) {
             tracing::warn!(%error, target = self.target.name, "cannot pin the backup that has lost records");
         }
         let source = self.source(Arc::new(signer));
         let is_damaged = self.find_damage(repository, watch)?;
-        let kind = if full || is_damaged { BackupKind::Full } else { BackupKind::Incremental };
-        let has_all_records = self.options.node.leads() && self.options.node.serves();
-        let outcome = job::run(&source, repository, &job::Job { kind, recipients }, watch)?;
-        if has_all_records && outcome.reason.starts_with(job::REPOSITORY_AHEAD) {
-            let advice =
-                "Another server uses this target, or this data is an older copy: give this server its own target";
-            return Ok(Ended::failed("repository_ahead", format!("{}. {advice}", outcome.reason)));
-        }
-        if !self.target.append_only && (outcome.made.is_some() || !is_damaged) {
-            Damage::clear(&self.scratch);
+        let kind =
+            if full || is_damaged || self.has_failed_drill() { BackupKind::Full } else { BackupKind::Incremental };
+        let outcome = job::run_after(&source, (repository, self.survey), &job::Job { kind, recipients }, watch)?;
+        match Damage::read(&self.scratch).filter(|_| outcome.made.is_some() || !is_damaged) {
+            // Nothing can be replaced there, so the older backups stay damaged.
+            Some(damage) if self.target.append_only => Damage { is_avoided: true, ..damage }.write(&self.scratch),
+            Some(_) => Damage::clear(&self.scratch),
+            None => {}
         }
 
         let mut text = outcome.reason.clone();
@@ -154,7 +164,7 @@ impl Work<'_> {
         }
         let backup = outcome.made.as_ref().map(|made| made.name.clone());
         let (made, idle) = (backup.is_some(), backup.is_none());
-        if let (true, Some(BackupPlace::Directory(place))) = (made, &self.target.place)
+        if let (true, Some(BackupPlace::Directory(place))) = (made && !self.survey.is_unconfirmed(), &self.target.place)
             && let Err(error) = program::leave(repository.place(), Path::new(&place.path))
         {
             // The backup is there: this is only a help for whoever has nothing else.
@@ -207,12 +217,12 @@ impl Work<'_> {
             let text = "the retention keeps everything".to_owned();
             return Ok(Ended::done(JobOutcome { text, ..JobOutcome::default() }));
         };
-        let zone = TimeZone::get(self.zone).unwrap_or(TimeZone::UTC);
         if !dry_run {
-            lost::pin_last_copies(self.options, &self.target.name, repository)?;
+            lost::pin_last_copies(self.options, &self.target.name, (repository, self.survey))?;
         }
-        let options = PruneOptions { keep, zone, now_ms: self.now_ms, dry_run };
-        Ok(Ended::done(pruned(&repository.prune(&options, watch)?)))
+        // No copy on this machine decides what is removed.
+        let survey = self.service.survey(&self.target.name, Arc::new(Contents::read(repository.place())?))?;
+        Ok(Ended::done(pruned(&repository.prune_for(&survey, &self.service.prune_options(keep, dry_run), watch)?)))
     }
 }
 

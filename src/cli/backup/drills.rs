@@ -24,6 +24,9 @@ pub struct DrillArgs {
     /// The backup [default: the newest]
     #[arg(long, value_name = "NAME")]
     pub backup: Option<String>,
+    /// File with the private key of encrypted backups; the server uses it once and does not keep it
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
     /// Do not wait for the drill to finish
     #[arg(long)]
     pub detach: bool,

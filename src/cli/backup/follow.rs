@@ -14,9 +14,18 @@ use crate::cli::{CliError, Global, Output};
 pub(super) fn run(
     global: &Global,
     (work, target): (Value, Option<&str>),
+    how: (bool, &Output),
+) -> Result<(), CliError> {
+    run_with_key(global, (work, target, None), how)
+}
+
+/// The same with the text of a private key's file.
+pub(super) fn run_with_key(
+    global: &Global,
+    (work, target, key): (Value, Option<&str>, Option<String>),
     (detach, output): (bool, &Output),
 ) -> Result<(), CliError> {
-    let begun = ask(global, Method::POST, ("/jobs", Some(&json!({ "work": work, "target": target }))))?;
+    let begun = ask(global, Method::POST, ("/jobs", Some(&json!({ "work": work, "target": target, "key": key }))))?;
     if detach {
         return output.show(&begun, "The job is running: `holdfast backup status` shows its progress.");
     }

@@ -2,6 +2,7 @@
 
 mod drills;
 mod follow;
+pub(super) mod histories;
 mod offline;
 mod preview;
 mod settings;
@@ -17,9 +18,10 @@ use hyper::Method;
 use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
-use super::repository::Place;
+use super::repository::{Place, text_of};
 use super::{CliError, Global, Output};
 use drills::{DrillArgs, DrillsArgs};
+use histories::AcceptLossArgs;
 use preview::{RetentionArgs, ScheduleArgs};
 use settings::{KeepArgs, SetArgs};
 use target::TargetArgs;
@@ -77,8 +79,8 @@ Examples:
     /// Run a restore drill on the server: a test restore to a scratch directory
     #[command(after_help = "\
 The signed report is stored on the target; `holdfast backup drills` shows it.
-Encrypted backups need the key set in backup.drill_key. To run a drill on
-another machine, use `holdfast drill`.
+Encrypted backups need --key, or the key set in backup.drill_key. To run a drill
+on another machine, use `holdfast drill`.
 
 Examples:
   holdfast backup drill usb
@@ -96,7 +98,8 @@ Examples:
     Drills(DrillsArgs),
     /// Delete the backups that the retention policy does not keep
     #[command(after_help = "\
-Pinned backups and the newest backup that passed a drill are always kept.
+Pinned backups, the newest backup that passed a drill, and backups with records
+that the server lacks are always kept.
 Nothing is deleted from an append-only target. If it was added with --keep-days,
 the expired backups are listed, and the storage administrator deletes them on
 the storage host or with separate credentials:
@@ -112,6 +115,20 @@ Examples:
     Pin(PinArgs),
     /// Unpin a backup
     Unpin(PinArgs),
+    /// Give up records that only backups have, or backups that have vanished, and end the alarm
+    #[command(after_help = "\
+The alarm names the history and the count. To bring the messages back first, use
+`holdfast merge`. While a legal hold exists, the backups stay pinned.
+
+Examples:
+  holdfast backup accept-loss nas --history 3f9a1c20 --records 412
+  holdfast backup accept-loss usb --vanished 31")]
+    AcceptLoss(AcceptLossArgs),
+    /// Confirm that this restored server replaces the original
+    #[command(after_help = "\
+Until then, it backs up into a history of its own and prunes no older backup,
+and a restore prefers the original's backups if that server goes on.")]
+    ConfirmReplacement,
     /// Cancel a queued or running job on this node
     Cancel(CancelArgs),
     /// Manage backup targets: add, list, test, remove
@@ -262,13 +279,16 @@ pub fn run(global: &Global, args: &BackupArgs, output: &Output) -> Result<(), Cl
             }
         },
         BackupCommand::Drill(args) => {
-            let work = json!({ "kind": "drill", "backup": args.backup });
-            follow::run(global, (work, args.target.as_deref()), (args.detach, output))
+            let (work, key) =
+                (json!({ "kind": "drill", "backup": args.backup }), args.key.as_deref().map(text_of).transpose()?);
+            follow::run_with_key(global, (work, args.target.as_deref(), key), (args.detach, output))
         }
         BackupCommand::Drills(args) => drills::run(global, args, output),
         BackupCommand::Prune(args) => prune(global, args, output),
         BackupCommand::Pin(args) => pin(global, (args, true), output),
         BackupCommand::Unpin(args) => pin(global, (args, false), output),
+        BackupCommand::AcceptLoss(args) => histories::accept_loss(global, args, output),
+        BackupCommand::ConfirmReplacement => histories::confirm_replacement(global, output),
         BackupCommand::Cancel(args) => {
             let job = ask(global, Method::DELETE, (&format!("/jobs/{}/cancel", args.job), None))?;
             output.show(&job, &format!("Stopping job {}.", args.job))

@@ -1,14 +1,15 @@
 //! The same on a repository anywhere, without a server: on the machine where the disk was plugged in, or where the store can be
 //! reached from.
 
-use holdfast_backup::repository::{Keep, PruneOptions, Repository, signers};
-use holdfast_backup::service::{JobOutcome, Seen, SeenDrill, pruned, verified};
+use holdfast_backup::repository::{Contents, Keep, PruneOptions, Repository, signers};
+use holdfast_backup::service::{HistorySummary, JobOutcome, Seen, SeenDrill, pruned, verified};
 use holdfast_backup::{Progress, Watch};
 use jiff::tz::TimeZone;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
+use super::histories::history_table;
 use super::show::listing;
 use crate::cli::output::Progress as Said;
 use crate::cli::repository::Place;
@@ -36,9 +37,12 @@ fn with_repository<T>(
 }
 
 pub(super) fn list(place: &Place, output: &Output) -> Result<(), CliError> {
-    let listed = with_repository(place, |repository, _| repository.list(None).map_err(CliError::failed))?;
-    let backups: Vec<_> = listed.iter().map(Seen::from).filter_map(|seen| serde_json::to_value(seen).ok()).collect();
-    output.show(&json!({ "place": place.shown(), "backups": backups }), &listing(&backups))
+    let contents =
+        with_repository(place, |repository, _| Contents::read(repository.place()).map_err(CliError::failed))?;
+    let backups: Vec<_> = Seen::all(&contents).into_iter().filter_map(|seen| serde_json::to_value(seen).ok()).collect();
+    let histories = HistorySummary::all(&contents);
+    let text = listing(&backups) + &history_table(&histories);
+    output.show(&json!({ "place": place.shown(), "backups": backups, "histories": histories }), &text)
 }
 
 /// The drills there, the newest first; a report counts when the key signed it that signed backups there.

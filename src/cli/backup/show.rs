@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::ask;
 use super::follow::{jobs, line, number, outcome, text};
+use super::histories::history_table;
 use crate::cli::output::table;
 use crate::cli::{CliError, Global, Output};
 
@@ -127,7 +128,8 @@ pub(super) fn list(global: &Global, target: Option<&str>, output: &Output) -> Re
     for name in &targets {
         let listed = ask(global, Method::GET, (&format!("/targets/{name}/backups"), None))?;
         let rows: Vec<_> = array(&listed, "/backups").cloned().collect();
-        shown.push_str(&format!("{name}:\n{}", listing(&rows)));
+        let histories: Vec<_> = serde_json::from_value(listed["histories"].clone()).unwrap_or_default();
+        shown.push_str(&format!("{name}:\n{}{}", listing(&rows), history_table(&histories)));
         all.push(listed);
     }
     output.show(&json!({ "targets": all }), &shown)
@@ -139,12 +141,16 @@ pub(super) fn listing(backups: &[Value]) -> String {
         return "no backups\n".to_owned();
     }
     let mut rows = vec![["NAME", "KIND", "UNTIL", "STORED", "NOTES"].map(str::to_owned).to_vec()];
+    let has_several =
+        backups.iter().any(|backup| backups.first().is_some_and(|first| first["history"] != backup["history"]));
     for backup in backups {
         let is = |name: &str| backup.get(name).and_then(Value::as_bool).unwrap_or(false);
         let damaged = text(backup, "/damaged");
-        let notes = [("encrypted", "encrypted"), ("pinned", "pinned"), ("drilled", "drilled")];
+        let notes =
+            [("encrypted", "encrypted"), ("pinned", "pinned"), ("last_copy", "last copy"), ("drilled", "drilled")];
         let mut notes: Vec<String> =
             notes.iter().filter(|(name, _)| is(name)).map(|(_, shown)| (*shown).to_owned()).collect();
+        notes.extend(backup["history"].as_str().filter(|_| has_several).map(|id| format!("history {id}")));
         notes.extend((!damaged.is_empty()).then(|| damaged.to_owned()));
         match (number(backup, "/keep_until_ms"), text(backup, "/keep_reason")) {
             (_, "") => {}

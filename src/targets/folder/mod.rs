@@ -3,6 +3,7 @@
 //!
 //! Must never leave a file in part under its name, nor write into what is there when the folder's disk was taken away.
 
+mod list;
 mod read;
 
 use std::collections::HashSet;
@@ -23,7 +24,7 @@ use rustix::fs::syncfs;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 
-use super::{TargetError, UNFINISHED, filesystem, unfinished_name};
+use super::{Stored, TargetError, UNFINISHED, filesystem, unfinished_name};
 use crate::limits::{
     BACKUP_COPY_BYTES, BACKUP_PIECE_MS_MIN, BACKUP_SYNC_BYTES, BACKUP_SYNC_ELSEWHERE_BYTES, BACKUP_WORKERS_MAX,
 };
@@ -31,6 +32,9 @@ use read::FolderRead;
 
 /// Pieces of one file in memory: one is written while the next one is read.
 const PIECES: usize = 2;
+
+/// Folders that are listed within one time limit.
+const LISTED_AT_ONCE: usize = 16;
 
 /// What the writing thread is told.
 enum Order {
@@ -115,6 +119,23 @@ impl Folder {
     /// That the folder is still there. What is missing in one that has gone is not missing.
     pub(super) fn still_there(&self, waiting: (&Handle, Duration)) -> Result<(), TargetError> {
         self.ask(waiting, Self::check)
+    }
+
+    /// All files below `prefix`, in no order. A folder that is not there is empty.
+    pub(super) fn list(&self, waiting: (&Handle, Duration), prefix: &str) -> Result<Vec<Stored>, TargetError> {
+        let (mut found, mut folders) = (Vec::new(), vec![prefix.to_owned()]);
+        while !folders.is_empty() {
+            // A few at a time, so that the time limit is one for a disk that hangs, and not for a large repository.
+            let next = folders.split_off(folders.len().saturating_sub(LISTED_AT_ONCE));
+            let read = self.ask(waiting, move |folder| {
+                let read = list::read_folders(&folder.path, &next);
+                folder.check().map(|()| read)
+            })?;
+            let (files, below) = read.map_err(|error| self.failed("list", prefix, &error))?;
+            found.extend(files);
+            folders.extend(below);
+        }
+        Ok(found)
     }
 
     /// Bytes that still fit.

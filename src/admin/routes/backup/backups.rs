@@ -7,7 +7,9 @@ use axum::response::IntoResponse;
 use holdfast_api::extract::{Admin, Auditor, IfMatchUnlessOperator, Json, Params, Place};
 use holdfast_api::{ApiError, App, Problem, expect_reply, peer_forwarding};
 use holdfast_backup::drill::DrillReport;
-use holdfast_backup::service::{AllJobs, BackupService, BackupStatus, Job, JobKind, Seen, SeenDrill, ServiceError};
+use holdfast_backup::service::{
+    AllJobs, BackupService, BackupStatus, HistorySummary, Job, JobKind, Seen, SeenDrill, ServiceError,
+};
 use holdfast_backup::target::Report;
 use holdfast_core::chat::Reply;
 use holdfast_core::command::{BackupAct, Command, NoteBackup, UpdateBackups};
@@ -47,6 +49,8 @@ pub(crate) struct List {
     target: String,
     /// The backups, the oldest first.
     backups: Vec<Seen>,
+    /// The histories that they form, in the order in which they began.
+    histories: Vec<HistorySummary>,
 }
 
 /// The drills whose reports lie on a target.
@@ -187,8 +191,8 @@ pub(crate) async fn list(
     _auditor: Auditor,
     Place(target): Place<String>,
 ) -> Result<axum::Json<List>, ApiError> {
-    let backups = backups.list(&target).await.map_err(service_error)?;
-    Ok(axum::Json(List { target, backups }))
+    let (backups, histories) = backups.list_with_histories(&target).await.map_err(service_error)?;
+    Ok(axum::Json(List { target, backups, histories }))
 }
 
 /// The drills of backups on a target, by the signed reports that lie there now.
@@ -258,7 +262,7 @@ async fn set_pin(
 }
 
 /// Refuses on a standby, which writes no log; but not to its operator, whose acts are in its log files.
-fn require_trail(app: &App, caller: Caller) -> Result<(), ApiError> {
+pub(super) fn require_trail(app: &App, caller: Caller) -> Result<(), ApiError> {
     if app.node.serves() || caller.is_operator() {
         return Ok(());
     }
@@ -266,7 +270,7 @@ fn require_trail(app: &App, caller: Caller) -> Result<(), ApiError> {
 }
 
 /// Writes into the audit trail what was done.
-async fn note(
+pub(super) async fn note(
     app: &AdminState,
     caller: Caller,
     (what, target, text): (BackupAct, String, String),
@@ -413,6 +417,7 @@ pub(crate) fn service_error(error: ServiceError) -> ApiError {
         ServiceError::Backup(_) | ServiceError::Unfit(_) => {
             (StatusCode::CONFLICT, "The operation failed on the backup target.")
         }
+        ServiceError::Refused { .. } => (StatusCode::CONFLICT, "The backups do not allow this."),
         ServiceError::State(cause) => return ApiError::internal(cause),
         ServiceError::Broken(cause) => return ApiError::internal(cause),
     };

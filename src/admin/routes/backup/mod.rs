@@ -3,6 +3,7 @@
 pub(crate) mod backup_previews;
 pub(crate) mod backup_settings;
 pub(crate) mod backups;
+mod losses;
 pub(crate) mod restores;
 pub(crate) mod server_restore;
 
@@ -19,6 +20,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(backups::put_target, backups::remove_target))
         .routes(routes!(backups::test_target))
         .routes(routes!(backups::list))
+        .routes(routes!(losses::accept_loss))
+        .routes(routes!(losses::confirm_replacement))
         .routes(routes!(backups::drills))
         .routes(routes!(backups::drill))
         .routes(routes!(backups::pin, backups::unpin))

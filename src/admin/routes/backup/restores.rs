@@ -53,9 +53,12 @@ pub(crate) struct MessagesAsked {
     /// The text of the key file, when the backup is encrypted. Not kept.
     #[serde(default)]
     key: Option<String>,
-    /// The fingerprint of who must have signed the backup.
+    /// The fingerprint of who must have signed the backup; absent: this server.
     #[serde(default)]
     signer: Option<String>,
+    /// The ID of the history to restore; absent: the one that covers the moment.
+    #[serde(default)]
+    history: Option<String>,
     /// The channel.
     #[schema(value_type = String)]
     channel_id: ChannelId,
@@ -158,9 +161,9 @@ fn live_options(app: &AdminState, asked: MessagesAsked) -> Result<LiveOptions, A
     let parse =
         |text: String| parse_identities(&text, "key").map_err(|error| invalid(error.code(), error.to_string(), "key"));
     Ok(LiveOptions {
-        repository: Repository::new(target, true),
+        repository: Repository::new(target, true).in_history(asked.history),
         keys: asked.key.map(parse).transpose()?.unwrap_or_default(),
-        signer: asked.signer,
+        signer: asked.signer.filter(|text| !text.trim().is_empty()).or(app.backups.signer()?),
         cluster: app.cluster,
         channel: asked.channel_id,
         as_of_ms: asked.as_of_ms,

@@ -58,6 +58,9 @@ pub(crate) struct Asked {
     /// As it was at this time, Unix milliseconds.
     #[serde(default)]
     to_time_ms: Option<u64>,
+    /// The ID of the history to restore; absent: the one that covers the moment.
+    #[serde(default)]
+    history: Option<String>,
     /// The text of the key file, when the backup is encrypted. Not kept.
     #[serde(default)]
     key: Option<String>,
@@ -78,7 +81,7 @@ fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<Restore
     Ok(RestoreOptions {
         skip_damaged_files: false,
         // Nothing is ever deleted through it.
-        repository: Repository::new(target, true),
+        repository: Repository::new(target, true).in_history(asked.history),
         keys: keys_in(asked.key)?,
         signer: asked.signer.filter(|text| !text.trim().is_empty()),
         moment: moment_of(asked.backup, asked.to_time_ms),

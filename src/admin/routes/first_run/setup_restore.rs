@@ -6,12 +6,12 @@ use axum::http::StatusCode;
 use holdfast_api::extract::{ClientAddress, Json};
 use holdfast_api::{ApiError, Problem};
 use holdfast_backup::crypt::{Identity, parse_identities};
-use holdfast_backup::repository::Repository;
+use holdfast_backup::repository::{Contents, Repository};
 use holdfast_backup::restore::desk::RestoreJob;
 use holdfast_backup::restore::first_run::FirstRun;
 use holdfast_backup::restore::loss::Loss;
 use holdfast_backup::restore::{self, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport};
-use holdfast_backup::service::Seen;
+use holdfast_backup::service::{HistorySummary, Seen};
 use holdfast_backup::target::{self, Patience};
 use holdfast_core::rows::BackupPlace;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,9 @@ pub(crate) struct Asked {
     token: String,
     /// Where the backups are.
     place: PlaceSpec,
+    /// The ID of the history to restore; absent: the one that covers the moment.
+    #[serde(default)]
+    history: Option<String>,
     /// The text of the key file, when the backup is encrypted. Not kept.
     #[serde(default)]
     key: Option<String>,
@@ -51,6 +54,8 @@ pub(crate) struct Asked {
 pub(crate) struct Found {
     /// The backups, the oldest first, also those that are not to be believed.
     backups: Vec<Seen>,
+    /// The histories that they form.
+    histories: Vec<HistorySummary>,
     /// What a restore would bring back.
     pub(crate) preview: RestorePreview,
     /// Of a server that is in use: what came after that moment, and would be gone from what people see.
@@ -62,8 +67,8 @@ impl Found {
     /// Looks into a repository. Blocks, within a runtime.
     pub(crate) fn by(options: &RestoreOptions) -> Result<Self, ApiError> {
         let preview = restore::preview(options, &|_| {}, &CancellationToken::new()).map_err(|e| refused(&e))?;
-        let listed = options.repository.list(None).map_err(|e| refused(&e.into()))?;
-        Ok(Self { backups: listed.iter().map(Seen::from).collect(), preview, lost: None })
+        let contents = Contents::read(options.repository.place()).map_err(|e| refused(&e.into()))?;
+        Ok(Self { backups: Seen::all(&contents), histories: HistorySummary::all(&contents), preview, lost: None })
     }
 }
 
@@ -89,7 +94,7 @@ fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<Restore
     Ok(RestoreOptions {
         skip_damaged_files: false,
         // Nothing is ever deleted through it.
-        repository: Repository::new(target, true),
+        repository: Repository::new(target, true).in_history(asked.history),
         keys: keys_in(asked.key)?,
         signer: asked.signer.filter(|text| !text.trim().is_empty()),
         moment: moment_of(asked.backup, asked.to_time_ms),

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::pair::{InvitationMade, status_of};
+use crate::AdminState;
 
 /// A request for an invitation.
 #[derive(Deserialize, ToSchema)]
@@ -176,23 +177,30 @@ pub(crate) async fn remove(
 #[utoipa::path(get, path = "/admin/cluster/recovery", tag = "cluster", security(("bearer" = [])),
     responses((status = 200, body = RecoveryReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn recovery_report(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     _admin: Admin,
 ) -> Result<axum::Json<RecoveryReport>, ApiError> {
-    app.look(|app| app.group.recovery_report().map_err(refused)).await.map(axum::Json)
+    let (report, ahead) =
+        tokio::join!(app.look(|app| app.group.recovery_report().map_err(refused)), app.backups.records_ahead());
+    let mut report = report?;
+    ahead.add_to(&mut report.records_known_lost, &mut report.text);
+    Ok(axum::Json(report))
 }
 
 /// Makes this node the only voter of a cluster that has lost its majority. The server restarts after the response.
 #[utoipa::path(post, path = "/admin/cluster/recovery", tag = "cluster", request_body = ClusterRecoveryRequest,
     security(("bearer" = [])), responses((status = 200, body = RecoveryReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn recover(
-    State(group): State<Group>,
+    State(app): State<AdminState>,
     _admin: Admin,
     Json(body): Json<ClusterRecoveryRequest>,
 ) -> Result<axum::Json<RecoveryReport>, ApiError> {
     if !body.force {
         return Err(ApiError::invalid_body("force must be true".to_owned()));
     }
+    let (ahead, group) = (app.backups.records_ahead().await, app.group.clone());
     let recovered = tokio::task::spawn_blocking(move || group.recover()).await.map_err(ApiError::internal)?;
-    recovered.map(axum::Json).map_err(refused)
+    let mut report = recovered.map_err(refused)?;
+    ahead.add_to(&mut report.records_known_lost, &mut report.text);
+    Ok(axum::Json(report))
 }

@@ -18,6 +18,7 @@ use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::AdminState;
 /// The pair: how it stands, and what its members agree on.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct PairView {
@@ -269,15 +270,30 @@ pub(crate) async fn switchover(
 /// What making this node active by force would lose.
 #[utoipa::path(get, path = "/admin/pair/promotion", tag = "pair", security(("bearer" = [])),
     responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
-pub(crate) async fn promotion(State(group): State<Group>, _admin: Admin) -> Result<axum::Json<ForceReport>, ApiError> {
-    group.force_report().await.map(axum::Json).map_err(|error| refused(&error))
+pub(crate) async fn promotion(
+    State(app): State<AdminState>,
+    _admin: Admin,
+) -> Result<axum::Json<ForceReport>, ApiError> {
+    force_report(&app).await.map(axum::Json)
+}
+
+/// What this node knows itself, and what the backup targets have.
+async fn force_report(app: &AdminState) -> Result<ForceReport, ApiError> {
+    let mut report = app.group.force_report().await.map_err(|error| refused(&error))?;
+    let ahead = app.backups.records_ahead().await;
+    if ahead.records > report.records_lost {
+        let known = |records: u64| format!("known to have {records} records");
+        report.text = report.text.replace(&known(report.records_lost), &known(ahead.records));
+    }
+    ahead.add_to(&mut report.records_lost, &mut report.text);
+    Ok(report)
 }
 
 /// Makes this node active although nobody votes for it.
 #[utoipa::path(post, path = "/admin/pair/promotion", tag = "pair", request_body = Promotion,
     security(("bearer" = [])), responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn promote(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     _admin: Admin,
     Json(body): Json<Promotion>,
 ) -> Result<axum::Json<ForceReport>, ApiError> {
@@ -287,8 +303,8 @@ pub(crate) async fn promote(
     by_force(&app).await
 }
 
-async fn by_force(app: &App) -> Result<axum::Json<ForceReport>, ApiError> {
-    let report = app.group.force_report().await.map_err(|error| refused(&error))?;
+async fn by_force(app: &AdminState) -> Result<axum::Json<ForceReport>, ApiError> {
+    let report = force_report(app).await?;
     app.group.promote_by_force().await.map_err(|error| refused(&error))?;
     Ok(axum::Json(report))
 }
@@ -311,7 +327,7 @@ pub(crate) struct Rescue {
 #[utoipa::path(post, path = "/promotion", tag = "pair", request_body = Rescue,
     responses((status = 200, body = ForceReport), (status = "4XX", body = Problem)))]
 pub(crate) async fn rescue(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     ClientAddress(address): ClientAddress,
     Json(body): Json<Rescue>,
 ) -> Result<axum::Json<ForceReport>, ApiError> {

@@ -1,0 +1,282 @@
+//! Sorts a repository's backups into histories. A history is one straight line of one installation's log; a restore or a rolled-back
+//! machine begins another. Pure. Must never join two backups whose logs are not known to continue each other.
+
+use std::collections::HashSet;
+
+use holdfast_core::failover::Epoch;
+use holdfast_core::ids::first_id_at;
+
+use super::Listed;
+use super::chain::{check_log, find};
+use super::markers::{Acceptance, Beginning, Statement};
+use crate::limits::RESTORE_EPOCH_STEP;
+use crate::manifest::{BackupKind, Manifest};
+
+/// How many restores lie in the past of a record with this epoch.
+pub(crate) const fn generation(epoch: u64) -> u64 {
+    Epoch(epoch).number() / RESTORE_EPOCH_STEP
+}
+
+/// Times that can be restored without a gap, in Unix milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
+#[schema(as = BackupSpan)]
+pub struct Span {
+    /// The first.
+    pub from_ms: u64,
+    /// The last.
+    pub to_ms: u64,
+}
+
+/// One line of backups.
+#[derive(Clone, Debug)]
+pub struct History {
+    /// What admins call it.
+    pub id: String,
+    /// The installation.
+    pub cluster: String,
+    /// Its folder in `histories/`; `None`: its parts are in the root.
+    pub(crate) folder: Option<String>,
+    pub(crate) generation: u64,
+    /// The positions of its backups in the listing, the oldest first; never empty.
+    pub(crate) backups: Vec<usize>,
+    pub(crate) beginning: Option<Beginning>,
+    /// It comes from a restore, and no admin has said that this replaces the original.
+    pub(crate) is_unconfirmed: bool,
+    /// It is unconfirmed, and the original went on making backups.
+    pub(crate) is_side: bool,
+    /// A later restore was confirmed to replace it.
+    pub(crate) is_replaced: bool,
+}
+
+impl History {
+    /// The position of its newest backup.
+    pub(crate) fn tip(&self) -> usize {
+        self.backups.last().copied().unwrap_or_default()
+    }
+
+    /// The ID of the last restore in its past; 0: none, or not known.
+    pub(crate) fn restore(&self) -> u64 {
+        self.beginning.as_ref().map_or(0, |beginning| beginning.restore)
+    }
+
+    /// Orders the histories of one installation: a restore takes the greatest.
+    pub(crate) fn rank(&self) -> (bool, bool, usize) {
+        (!self.is_side, !self.is_replaced, self.tip())
+    }
+}
+
+/// How a backup relates to the earlier ones.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Link {
+    /// Its history; `None`: its manifest is damaged.
+    pub(crate) history: Option<usize>,
+    /// A backup whose records are known to be in this one's past.
+    pub(crate) ancestor: Option<usize>,
+    /// Its log continues that backup's without a gap, and that one is whole.
+    pub(crate) is_joined: bool,
+    /// The manifests that it depends on are all there and fit together.
+    pub(crate) is_whole: bool,
+    /// Version 0.3 or earlier did not continue its log with the next backup: the log was trimmed, or had diverged.
+    pub(crate) is_abandoned: bool,
+    /// An admin has given up the records that only it has.
+    pub(crate) is_accepted: bool,
+}
+
+/// The histories of a listing.
+#[derive(Clone, Debug, Default)]
+pub struct Histories {
+    /// In the order of their first backups.
+    pub all: Vec<History>,
+    /// One for each backup.
+    pub(crate) links: Vec<Link>,
+}
+
+/// Whether a manifest proves that its predecessor is in its past. Up to version 0.3, `previous` is just the newest manifest.
+fn continues(manifest: &Manifest, before: &Manifest) -> bool {
+    // A full backup of another history has its snapshot right before `log_first`, which may be the predecessor's end by chance.
+    let ships_earlier_log = manifest.snapshot.as_ref().is_none_or(|snapshot| snapshot.index > before.until.index);
+    manifest.knows_histories()
+        || manifest.log_first == before.until.index.saturating_add(1)
+            && (ships_earlier_log || manifest.until == before.until)
+}
+
+impl Histories {
+    pub(crate) fn of(listed: &[Listed], statements: &[(&str, &Statement)]) -> Self {
+        let mut histories = Self { all: Vec::new(), links: vec![Link::default(); listed.len()] };
+        for (at, item) in listed.iter().enumerate() {
+            if let Ok(manifest) = &item.manifest {
+                histories.add(listed, at, manifest);
+            }
+        }
+        for (cluster, statement) in statements {
+            match statement {
+                Statement::History(beginning) => histories.note_beginning(cluster, beginning),
+                Statement::Accepted(accepted) => histories.note_acceptance(listed, cluster, accepted),
+                Statement::Replacement { .. } | Statement::Vanished { .. } => {}
+            }
+        }
+        histories.rank(listed, statements);
+        histories
+    }
+
+    fn add(&mut self, listed: &[Listed], at: usize, manifest: &Manifest) {
+        let before = manifest.previous.as_ref().and_then(|previous| {
+            let is_last = at > 0 && listed[at - 1].name == previous.name;
+            let found = if is_last { at - 1 } else { find(&listed[..at], &previous.name)? };
+            let before = listed[found].manifest.as_ref().ok().filter(|_| listed[found].blake3 == previous.blake3)?;
+            (before.cluster == manifest.cluster).then_some((found, before))
+        });
+        let ancestor = before.filter(|(_, before)| continues(manifest, before));
+        let is_joined = ancestor.is_some_and(|(found, before)| {
+            self.links[found].is_whole
+                && before.signer == manifest.signer
+                && manifest.log_first == before.until.index.saturating_add(1)
+        });
+        let is_full = manifest.kind == BackupKind::Full;
+        let is_whole = check_log(manifest).is_ok() && (is_full || is_joined);
+        let earlier = before.and_then(|(found, _)| Some((found, self.links[found].history?)));
+        let inherited = earlier.filter(|_| !is_full).and_then(|(_, history)| self.all[history].folder.clone());
+        let folder = manifest.history_folder().map(str::to_owned).or(inherited);
+        let generation = generation(manifest.until.epoch);
+        let is_alike =
+            |one: &History| one.generation == generation && one.folder == folder && one.cluster == manifest.cluster;
+        let history = match earlier.filter(|(_, history)| is_alike(&self.all[*history])) {
+            Some((found, history)) => {
+                self.links[found].is_abandoned |= ancestor.is_none();
+                (ancestor.is_some() && self.all[history].tip() == found).then_some(history)
+            }
+            // Its predecessor was pruned: it belongs to the latest history that it can follow.
+            None => {
+                let can_follow = |one: &History| {
+                    let end = listed[one.tip()].manifest.as_ref().map(|tip| &tip.until);
+                    end.is_ok_and(|end| end.index <= manifest.until.index && end.epoch <= manifest.until.epoch)
+                };
+                let alike = self.all.iter().enumerate().filter(|(_, one)| is_alike(one) && can_follow(one));
+                alike.max_by_key(|(_, one)| one.tip()).map(|(history, _)| history)
+            }
+        };
+        let history = history.unwrap_or_else(|| self.begin(manifest, folder, generation));
+        self.all[history].backups.push(at);
+        let ancestor = ancestor.map(|(found, _)| found);
+        self.links[at] = Link { history: Some(history), ancestor, is_joined, is_whole, ..Link::default() };
+    }
+
+    fn begin(&mut self, manifest: &Manifest, folder: Option<String>, generation: u64) -> usize {
+        let of_root =
+            || format!("{:.8}", blake3::hash(format!("{}{generation}", manifest.cluster).as_bytes()).to_hex());
+        let stem = folder.clone().unwrap_or_else(of_root);
+        let id = match self.all.iter().filter(|one| one.id.starts_with(&stem)).count() {
+            0 => stem,
+            taken => format!("{stem}-{}", taken + 1),
+        };
+        self.all.push(History {
+            id,
+            cluster: manifest.cluster.clone(),
+            folder,
+            generation,
+            backups: Vec::new(),
+            beginning: None,
+            is_unconfirmed: false,
+            is_side: false,
+            is_replaced: false,
+        });
+        self.all.len() - 1
+    }
+
+    fn note_beginning(&mut self, cluster: &str, beginning: &Beginning) {
+        let is_meant = |one: &&mut History| one.cluster == cluster && one.folder.as_ref() == Some(&beginning.history);
+        for history in self.all.iter_mut().filter(is_meant) {
+            // Each attempt at the first backup leaves a marker; the last one counts.
+            if history.beginning.as_ref().is_none_or(|known| known.after < beginning.after) {
+                history.beginning = Some(beginning.clone());
+            }
+        }
+    }
+
+    fn note_acceptance(&mut self, listed: &[Listed], cluster: &str, accepted: &Acceptance) {
+        let is_meant = |one: &&History| {
+            one.cluster == cluster && one.folder == accepted.folder && one.generation == accepted.generation
+        };
+        for at in self.all.iter().filter(is_meant).flat_map(|history| &history.backups) {
+            self.links[*at].is_accepted |= (&accepted.first..=&accepted.last).contains(&&listed[*at].name);
+        }
+    }
+
+    /// Decides which restores are unconfirmed, which of those ran beside their original, and which histories are replaced.
+    fn rank(&mut self, listed: &[Listed], statements: &[(&str, &Statement)]) {
+        let confirmed: HashSet<(&str, u64)> = statements
+            .iter()
+            .filter_map(|(cluster, statement)| match statement {
+                Statement::Replacement { restore } => Some((*cluster, *restore)),
+                _ => None,
+            })
+            .collect();
+        let mut order = Vec::from_iter(0..self.all.len());
+        order.sort_by_key(|at| self.all[*at].restore());
+        for at in order {
+            let (cluster, restore) = (self.all[at].cluster.clone(), self.all[at].restore());
+            let originals = || self.all.iter().filter(|one| one.cluster == cluster && one.restore() < restore);
+            let is_confirmed = confirmed.contains(&(cluster.as_str(), restore));
+            let beginning = restore_beginning(statements, (&cluster, restore)).filter(|_| !is_confirmed);
+            let went_on = |one: &History, after: &str| {
+                let tip = &listed[one.tip()];
+                *tip.name > *after || tip.manifest.as_ref().is_ok_and(|tip| first_id_at(tip.until.at_ms) > restore)
+            };
+            let is_side =
+                beginning.is_some_and(|begun| originals().any(|one| !one.is_side && went_on(one, &begun.after)));
+            (self.all[at].is_unconfirmed, self.all[at].is_side) = (beginning.is_some(), is_side);
+            for original in self.all.iter_mut().filter(|one| one.cluster == cluster && one.restore() < restore) {
+                original.is_replaced |= is_confirmed;
+            }
+        }
+    }
+
+    /// The history of a backup; `None`: its manifest is damaged.
+    #[must_use]
+    pub fn of_backup(&self, at: usize) -> Option<&History> {
+        self.all.get(self.links.get(at)?.history?)
+    }
+
+    /// The history that a restore takes unless it is told otherwise.
+    #[must_use]
+    pub fn preferred(&self) -> Option<&History> {
+        self.all.iter().max_by_key(|history| history.rank())
+    }
+
+    /// The times of a history that can be restored, the earliest first.
+    #[must_use]
+    pub fn spans(&self, listed: &[Listed], history: &History) -> Vec<Span> {
+        let mut spans: Vec<Span> = Vec::new();
+        for (at, span) in history.backups.iter().filter_map(|at| Some((*at, self.span(listed, *at)?))) {
+            match spans.last_mut().filter(|_| self.links[at].is_joined) {
+                Some(last) => last.to_ms = last.to_ms.max(span.to_ms),
+                None => spans.push(span),
+            }
+        }
+        spans
+    }
+
+    /// The times that one backup adds; `None`: it is not whole.
+    pub(crate) fn span(&self, listed: &[Listed], at: usize) -> Option<Span> {
+        let link = Some(self.links[at]).filter(|link| link.is_whole)?;
+        let manifest = listed[at].manifest.as_ref().ok()?;
+        let before = link.ancestor.filter(|_| link.is_joined).and_then(|before| listed[before].manifest.as_ref().ok());
+        let began_ms = self.of_backup(at)?.beginning.as_ref().map_or(0, |beginning| beginning.began_ms);
+        let end_ms = manifest.end_ms();
+        let from_ms = before.map_or(end_ms, |before| before.end_ms().max(began_ms).min(end_ms));
+        // Nothing was written between the last record and the start of the run. Listings show whole seconds.
+        Some(Span { from_ms, to_ms: end_ms.next_multiple_of(1_000).max(manifest.started_ms) })
+    }
+}
+
+/// How the first history after a restore began.
+pub(crate) fn restore_beginning<'a>(
+    statements: &[(&str, &'a Statement)],
+    (cluster, restore): (&str, u64),
+) -> Option<&'a Beginning> {
+    let beginnings = statements.iter().filter_map(|(of, statement)| match statement {
+        Statement::History(one) if *of == cluster && one.by_restore && one.restore == restore => Some(one),
+        _ => None,
+    });
+    beginnings.max_by_key(|beginning| &beginning.after)
+}

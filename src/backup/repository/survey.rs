@@ -1,0 +1,345 @@
+//! A repository as one server sees it: which backups have only records that the server has, which history it continues, and which
+//! backups may be the last copy of something. Must never call a backup the server's own against the evidence of its log.
+
+use std::path::Path;
+use std::sync::{Arc, OnceLock};
+
+use data_encoding::HEXLOWER;
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_core::keys::Key;
+use holdfast_core::retention::holds;
+use holdfast_core::rows::Reference;
+use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_store::oplog::{Lineage, LogReader};
+use holdfast_store::projection::{Applied, Projection};
+use serde::{Deserialize, Serialize};
+
+use super::Contents;
+use super::histories::{History, generation, restore_beginning};
+use super::markers::Statement;
+use crate::BackupError;
+use crate::limits::BACKUP_REMEMBERED_MAX;
+use crate::manifest::Manifest;
+use crate::restore::loss::{first_later, first_record_after};
+
+/// The server that looks at a repository.
+#[derive(Clone)]
+pub(crate) struct Server {
+    /// The installation, in hex.
+    pub(crate) cluster: String,
+    pub(crate) node: u16,
+    pub(crate) log: LogReader,
+    pub(crate) applied: Applied,
+    /// The ID of its last restore; 0: none.
+    pub(crate) restore: u64,
+    /// An admin has said that this restore replaces the original.
+    pub(crate) is_replacement: bool,
+    /// It leads, so records that it lacks will not reach it by replication.
+    pub(crate) leads: bool,
+    /// A legal hold is in force.
+    pub(crate) has_hold: bool,
+}
+
+impl Server {
+    /// A server that does not lead, and whose restore no admin has confirmed.
+    pub(crate) fn new(
+        (cluster, node): (&[u8; 16], u16),
+        state: &Projection,
+        log: &LogReader,
+    ) -> Result<Self, ViewError> {
+        Ok(Self {
+            cluster: HEXLOWER.encode(cluster),
+            node,
+            log: log.clone(),
+            applied: state.applied(),
+            restore: state.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id),
+            is_replacement: false,
+            leads: false,
+            has_hold: !holds::active(state)?.is_empty(),
+        })
+    }
+}
+
+/// What a backup is to the server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// The server has all of its records.
+    Own,
+    /// Another node made it, from records that this one will get.
+    Ahead,
+    /// It has records that the server lacks.
+    Lacking,
+    /// The server's log no longer reaches it, and nothing else shows that it has its records.
+    Unproven,
+    /// It belongs to another installation.
+    Foreign,
+    /// Its manifest is damaged.
+    Unreadable,
+}
+
+/// The end of a history that has, or may have, records that the server lacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Loss {
+    /// The first and the last of these backups, by position.
+    pub(crate) first: usize,
+    pub(crate) last: usize,
+    /// The last record that the server shares with them.
+    pub(crate) shared: u64,
+    pub(crate) records: u64,
+    pub(crate) kind: LossKind,
+    pub(crate) is_accepted: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LossKind {
+    /// The server has lost them, or they were written beside it.
+    Lost,
+    /// See [`Verdict::Unproven`].
+    Unproven,
+    /// A later, unconfirmed restore wrote them, probably on a spare machine.
+    RestoredCopy,
+}
+
+/// What the log has proven, for the time after it is trimmed. It is in the data directory, so it is rolled back with the log.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Remembered {
+    /// The newest own backups, with their chain hashes. Each rotated disk has one.
+    own: Vec<(String, String)>,
+    /// The newest backup of each loss, with [`Loss::shared`].
+    lost: Vec<(String, u64)>,
+}
+
+const FILE: &str = "remembered.json";
+
+impl Remembered {
+    fn read(scratch: &Path) -> Self {
+        std::fs::read(scratch.join(FILE)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+    }
+}
+
+/// The verdict on each backup of a repository.
+pub(crate) struct Survey {
+    pub(crate) contents: Arc<Contents>,
+    pub(crate) server: Server,
+    pub(crate) verdicts: Vec<Verdict>,
+    pub(crate) losses: Vec<Loss>,
+    remembered: Remembered,
+    lineage: OnceLock<Lineage>,
+}
+
+impl Survey {
+    /// `scratch` is the repository's folder in the data directory.
+    pub(crate) fn new(contents: Arc<Contents>, server: Server, scratch: &Path) -> Self {
+        let (remembered, verdicts) = (Remembered::read(scratch), vec![Verdict::Unreadable; contents.listed.len()]);
+        let mut survey = Self {
+            contents: contents.clone(),
+            server,
+            verdicts,
+            losses: Vec::new(),
+            remembered,
+            lineage: OnceLock::new(),
+        };
+        // The newest first: a backup that the server has proves its ancestors.
+        for at in (0..contents.listed.len()).rev() {
+            let Some(manifest) = contents.manifest(at) else { continue };
+            if survey.verdicts[at] != Verdict::Own {
+                survey.verdicts[at] = survey.judge(at, manifest);
+            }
+            if let (Verdict::Own, Some(ancestor)) = (survey.verdicts[at], contents.histories.links[at].ancestor) {
+                survey.verdicts[ancestor] = Verdict::Own;
+            }
+        }
+        survey.losses = contents.histories.all.iter().flat_map(|history| survey.losses_in(history)).collect();
+        survey
+    }
+
+    fn lineage(&self) -> &Lineage {
+        self.lineage.get_or_init(|| self.server.log.lineage())
+    }
+
+    fn generation(&self) -> u64 {
+        generation(self.server.applied.epoch)
+    }
+
+    fn judge(&self, at: usize, manifest: &Manifest) -> Verdict {
+        let (server, until, name) = (&self.server, &manifest.until, &self.contents.listed[at].name);
+        if manifest.cluster != server.cluster {
+            return Verdict::Foreign;
+        }
+        if let Ok(position) = server.log.position_at(until.index) {
+            return match HEXLOWER.encode(&position.chain) == until.chain {
+                true if until.index > server.applied.index => Verdict::Ahead,
+                true => Verdict::Own,
+                false => Verdict::Lacking,
+            };
+        }
+        if until.index > server.log.last_durable_index() {
+            let is_same_line = generation(until.epoch) == self.generation() || server.applied.index == 0;
+            let will_come = !server.leads && is_same_line && server.applied.epoch <= until.epoch;
+            return if will_come { Verdict::Ahead } else { Verdict::Lacking };
+        }
+        // The log is trimmed or damaged there.
+        let epoch = self.lineage().epoch_at(until.index);
+        if epoch.is_some_and(|epoch| epoch != until.epoch) || self.remembered.lost.iter().any(|(lost, _)| lost == name)
+        {
+            return Verdict::Lacking;
+        }
+        if self.remembered.own.iter().any(|(own, chain)| own == name && *chain == until.chain) {
+            return Verdict::Own;
+        }
+        let is_tip = self.contents.histories.of_backup(at).is_some_and(|history| history.tip() == at);
+        // A rolled-back machine can repeat an epoch, but then it does not remember the backups that it has made since.
+        let is_forgotten = manifest.knows_histories() && manifest.node == server.node;
+        let is_doubtful = epoch.is_none() || is_forgotten || self.contents.histories.links[at].is_abandoned;
+        if is_tip && is_doubtful || self.contents.has_guard_pin(at) { Verdict::Unproven } else { Verdict::Own }
+    }
+
+    fn losses_in(&self, history: &History) -> Vec<Loss> {
+        let is_lost = |at: &usize| matches!(self.verdicts[*at], Verdict::Lacking | Verdict::Unproven);
+        let runs = history.backups.chunk_by(|one, next| is_lost(one) == is_lost(next));
+        let loss = |run: &[usize]| {
+            let (first, last) = (*run.first().filter(|at| is_lost(at))?, *run.last()?);
+            let tip = self.contents.manifest(last)?;
+            let kind = match self.verdicts[last] {
+                _ if history.is_unconfirmed && history.restore() > self.server.restore => LossKind::RestoredCopy,
+                Verdict::Unproven => LossKind::Unproven,
+                _ => LossKind::Lost,
+            };
+            let known = self.remembered.lost.iter().find(|(name, _)| *name == self.contents.listed[last].name);
+            let shared = known.map_or_else(|| self.last_shared(history, first, tip), |(_, shared)| *shared);
+            let (records, is_accepted) =
+                (tip.until.index.saturating_sub(shared).max(1), self.contents.histories.links[last].is_accepted);
+            Some(Loss { first, last, shared, records, kind, is_accepted })
+        };
+        runs.filter_map(loss).collect()
+    }
+
+    /// Where the server's log left that of `tip`. The backups may be encrypted, so it is found from the server's own log: where it went
+    /// on in another epoch, or was started after the last lost record. Failing that, it is the newest backup that the server has.
+    fn last_shared(&self, history: &History, first: usize, tip: &Manifest) -> u64 {
+        let links = &self.contents.histories.links;
+        let ancestors = std::iter::successors(links[first].ancestor, |at| links[*at].ancestor);
+        let earlier = history.backups.iter().rev().copied().filter(|at| *at < first);
+        let own = ancestors.chain(earlier).find(|at| self.verdicts[*at] == Verdict::Own);
+        let proven = own.and_then(|at| self.contents.manifest(at)).map_or(0, |manifest| manifest.until.index);
+        let log = &self.server.log;
+        let next = first_record_after(log, tip.until.at_ms).ok().filter(|next| *next > log.first_index());
+        let epoch_at = |index: u64| log.position_at(index).ok().map(|position| position.epoch);
+        let restart = next.filter(|next| epoch_at(*next) != epoch_at(next - 1)).map(|next| next - 1);
+        let forks = restart.into_iter().chain(self.lineage().end_of(tip.until.epoch));
+        forks.filter(|index| (proven..tip.until.index).contains(index)).min().unwrap_or(proven)
+    }
+
+    /// Keeps what the log has proven. `made` is a backup that the server has just stored.
+    pub(crate) fn remember(&self, scratch: &Path, made: Option<&Manifest>) {
+        let (contents, mut now) = (&self.contents, self.remembered.clone());
+        // What is not listed here may be on another disk.
+        now.own.retain(|(name, _)| contents.find(name).is_none());
+        now.lost.retain(|(name, _)| contents.find(name).is_none());
+        for history in &contents.histories.all {
+            let newest = history.backups.iter().rfind(|at| self.verdicts[**at] == Verdict::Own);
+            let newest = newest.and_then(|at| contents.manifest(*at));
+            now.own.extend(newest.map(|manifest| (manifest.name(), manifest.until.chain.clone())));
+        }
+        now.own.extend(made.map(|manifest| (manifest.name(), manifest.until.chain.clone())));
+        let lost = self.losses.iter().filter(|loss| self.verdicts[loss.last] == Verdict::Lacking);
+        now.lost.extend(lost.map(|loss| (contents.listed[loss.last].name.clone(), loss.shared)));
+        now.own.drain(..now.own.len().saturating_sub(BACKUP_REMEMBERED_MAX));
+        now.lost.drain(..now.lost.len().saturating_sub(BACKUP_REMEMBERED_MAX));
+        if now == self.remembered {
+            return;
+        }
+        let bytes = create_private_dir(scratch).and_then(|()| serde_json::to_vec(&now).map_err(std::io::Error::other));
+        if let Err(error) = bytes.and_then(|bytes| write_private(&scratch.join(FILE), &bytes)) {
+            tracing::warn!(%error, "cannot record which backups this server has");
+        }
+    }
+
+    /// The backups with this verdict, the oldest first.
+    pub(crate) fn with(&self, verdict: Verdict) -> impl DoubleEndedIterator<Item = usize> {
+        (0..self.verdicts.len()).filter(move |at| self.verdicts[*at] == verdict)
+    }
+
+    /// Refuses a repository that has backups, but none of this installation.
+    pub(crate) fn require_owner(&self) -> Result<(), BackupError> {
+        let is_ours = self.verdicts.iter().any(|verdict| !matches!(verdict, Verdict::Foreign | Verdict::Unreadable));
+        let Some(newest) = self.with(Verdict::Foreign).next_back().filter(|_| !is_ours) else { return Ok(()) };
+        let organisation = self.contents.manifest(newest).map(|manifest| manifest.organisation.clone());
+        Err(BackupError::Foreign {
+            organisation: organisation.unwrap_or_default(),
+            signer: self.contents.listed[newest].signer.clone(),
+        })
+    }
+
+    /// When the server wrote the first record that no other history has; `None`: the log no longer tells.
+    pub(crate) fn began_ms(&self, by_restore: bool) -> Option<u64> {
+        let log = &self.server.log;
+        let first = match by_restore {
+            true => {
+                let epochs = self.lineage();
+                let is_restored =
+                    |index: u64| epochs.epoch_at(index).is_some_and(|epoch| generation(epoch) == self.generation());
+                first_later((log.first_index(), self.server.applied.index), |index| Ok::<_, ()>(is_restored(index)))
+                    .ok()?
+            }
+            false => self.losses.iter().rfind(|loss| loss.kind != LossKind::RestoredCopy)?.shared + 1,
+        };
+        Some(log.read_from(first.max(log.first_index())).ok()?.next()?.ok()?.unix_ms())
+    }
+
+    /// Whether a backup was made since the server's last restore.
+    pub(crate) fn is_since_restore(&self, at: usize) -> bool {
+        self.contents.histories.of_backup(at).is_some_and(|history| history.generation == self.generation())
+    }
+
+    /// The history that the server continues; `None`: its next backup begins one.
+    pub(crate) fn current(&self) -> Option<&History> {
+        let is_continued =
+            |history: &&History| self.verdicts[history.tip()] == Verdict::Own && self.is_since_restore(history.tip());
+        let end =
+            |history: &&History| (self.contents.manifest(history.tip()).map(|tip| tip.until.index), history.tip());
+        self.contents.histories.all.iter().filter(is_continued).max_by_key(end)
+    }
+
+    /// The newest backup, if another node has made it and this one has yet to catch up.
+    pub(crate) fn ahead(&self) -> Option<usize> {
+        self.with(Verdict::Ahead).next_back().filter(|at| self.current().is_none_or(|history| history.tip() < *at))
+    }
+
+    /// Whether the server's restore has yet to begin a history here.
+    pub(crate) fn awaits_restore_history(&self) -> bool {
+        let is_ours = |history: &History| history.cluster == self.server.cluster;
+        self.server.restore != 0
+            && self.contents.histories.all.iter().any(is_ours)
+            && !self.with(Verdict::Own).chain(self.with(Verdict::Ahead)).any(|at| self.is_since_restore(at))
+    }
+
+    /// Whether the repository says that the server's restore replaces the original.
+    pub(crate) fn is_replacement_marked(&self) -> bool {
+        let marked = Statement::Replacement { restore: self.server.restore };
+        self.contents.statements().contains(&(self.server.cluster.as_str(), &marked))
+    }
+
+    /// Whether the server may be a copy beside the original. It then changes nothing but its own history.
+    pub(crate) fn is_unconfirmed(&self) -> bool {
+        let server = &self.server;
+        if server.restore == 0 || server.is_replacement || self.is_replacement_marked() {
+            return false;
+        }
+        self.awaits_restore_history()
+            || restore_beginning(&self.contents.statements(), (&server.cluster, server.restore)).is_some()
+    }
+
+    /// Whether a backup is one of those of a loss.
+    pub(crate) fn is_in(&self, loss: &Loss, at: usize) -> bool {
+        let links = &self.contents.histories.links;
+        (loss.first..=loss.last).contains(&at) && links[at].history == links[loss.last].history
+    }
+
+    /// Whether a backup stays because it may be the last copy of something.
+    pub(crate) fn is_guarded(&self, at: usize) -> bool {
+        let is_released = self.contents.histories.links[at].is_accepted && !self.server.has_hold;
+        matches!(self.verdicts[at], Verdict::Lacking | Verdict::Unproven) && !is_released
+    }
+}
