@@ -4,6 +4,7 @@
 
 mod checklist;
 mod first_run;
+mod histories;
 mod in_use;
 mod lost_pair;
 mod manual;

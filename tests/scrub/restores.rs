@@ -83,7 +83,7 @@ async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_bac
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_spare_leaves_the_target_alone_and_a_shared_target_fails_the_backup() {
+async fn a_restored_spare_keeps_its_retention_list_apart_from_the_originals() {
     let (backups, scratch) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (server, owner) = Server::start_set_up(super::without_index()).await;
     let channel = owner.channel("public", &[]).await;
@@ -104,11 +104,10 @@ async fn a_restored_spare_leaves_the_target_alone_and_a_shared_target_fails_the_
     until_reasons(&admin, "nodes", &["backup"]).await;
     assert_eq!(stored(), before);
     spare.command(&["backup", "now"]).run().await.expect(0);
-    assert_ne!(stored(), before);
     until_reasons(&admin, "nodes", &["clean"]).await;
+    assert_eq!(stored(), before);
     drop(spare);
-    server.command(&["backup", "now"]).run().await.expect(1);
-    assert!(owner.api.get("/admin/backups/jobs").await.text().contains("repository_ahead"));
+    server.command(&["backup", "now"]).run().await.expect(0);
 
     // This backup is older than the holds, and no list is readable.
     stored().iter().for_each(|list| std::fs::write(list, "damaged").unwrap());

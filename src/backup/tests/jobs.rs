@@ -77,7 +77,7 @@ fn another_history_or_other_keys_begin_with_a_full_backup_and_say_why() {
     rig.epoch += 1 << 16;
     rig.traffic(1);
     let restored = rig.back_up(BackupKind::Incremental, std::slice::from_ref(&key)).unwrap();
-    assert_eq!(restored.reason, "this history was restored to an earlier point");
+    assert!(restored.reason.starts_with("the newest backup has records that this server lacks"), "{}", restored.reason);
     rig.traffic(20);
     let on = rig.back_up(BackupKind::Incremental, std::slice::from_ref(&key)).unwrap().made.unwrap().manifest;
     assert_eq!((on.kind, on.log_first, on.until.index), (BackupKind::Incremental, 12, 31));

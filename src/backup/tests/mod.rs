@@ -1,6 +1,7 @@
 //! Backups on real logs, states, files and folders; only the failures of targets are made.
 
 mod damage;
+mod histories;
 mod jobs;
 mod kills;
 mod many_files;
@@ -43,6 +44,8 @@ struct Rig {
     source: Source,
     repository: Repository,
     epoch: u64,
+    /// Makes the records of two machines differ.
+    salt: String,
     runtime: Arc<tokio::runtime::Runtime>,
 }
 
@@ -59,7 +62,7 @@ impl Rig {
         let data = dir.path().join("data");
         let (writer, source) = node(&data, dir.path().join("scratch"));
         let repository = Repository::new(target, false);
-        Self { dir, writer, source, repository, epoch: EPOCH, runtime: Arc::new(runtime) }
+        Self { dir, writer, source, repository, epoch: EPOCH, salt: String::new(), runtime: Arc::new(runtime) }
     }
 
     fn place(&self) -> PathBuf {
@@ -76,7 +79,7 @@ impl Rig {
             hlc: Hlc((1_790_000_000_000 + index) << 16),
             origin: Origin { site: 0, node: 1 },
             kind: EntryKind::Command,
-            payload: Bytes::from(noise(index).into_bytes()),
+            payload: Bytes::from((noise(index) + &self.salt).into_bytes()),
             erased: false,
         };
         let entries: Vec<Entry> = (first..first + records).map(entry).collect();

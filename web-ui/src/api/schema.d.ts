@@ -213,6 +213,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/backups/replacement": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Confirms that this restored server replaces the original. Restores then prefer its backups, and it prunes the original's. */
+        post: operations["create_admin_backup_replacement"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/backups/resume": {
         parameters: {
             query?: never;
@@ -349,6 +366,26 @@ export interface paths {
         get: operations["get_admin_backup_target_drill"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/backups/targets/{target}/losses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Accepts a loss, and ends its alarm. Retention then applies to the history's backups, except while a legal hold exists. Refused with
+         *     `loss_count_differs` unless the count is the current one.
+         */
+        post: operations["create_admin_backup_target_losse"];
         delete?: never;
         options?: never;
         head?: never;
@@ -6435,6 +6472,43 @@ export interface components {
             /** @description For people. */
             text: string;
         };
+        /** @description One line of backups. */
+        BackupHistory: {
+            /** @description How many backups it has. */
+            backups: number;
+            /** @description Its ID, as `holdfast restore --history` takes it. */
+            id: string;
+            /** @description The name of the newest. */
+            newest: string;
+            /** @description The organisation's name in its newest backup. */
+            organisation: string;
+            /** @description How it began. */
+            origin: components["schemas"]["BackupHistoryOrigin"];
+            /** @description The history that it left; null: none, or that backup was pruned. */
+            parent?: string | null;
+            /** @description A restore takes it unless it is told otherwise. */
+            preferred: boolean;
+            /**
+             * Format: int64
+             * @description How many of its records this server lacks.
+             */
+            records_lacking: number;
+            relation?: null | components["schemas"]["BackupHistoryRelation"];
+            /** @description The fingerprint of the key that signed that backup. */
+            signer: string;
+            /** @description The times that can be restored, the earliest first. */
+            spans: components["schemas"]["BackupSpan"][];
+        };
+        /**
+         * @description How a history began.
+         * @enum {string}
+         */
+        BackupHistoryOrigin: "first" | "restore" | "unconfirmed_restore" | "diverged";
+        /**
+         * @description What a history is to a running server.
+         * @enum {string}
+         */
+        BackupHistoryRelation: "current" | "past" | "lost" | "unproven" | "restored_copy" | "accepted" | "held" | "foreign";
         /** @description A job. */
         BackupJob: {
             /** @description Who asked: `schedule nightly`, `continuous`, `retention`, `drill`, `api` or `local`. */
@@ -6545,8 +6619,25 @@ export interface components {
         BackupList: {
             /** @description The backups, the oldest first. */
             backups: components["schemas"]["BackupSummary"][];
+            /** @description The histories that they form, in the order in which they began. */
+            histories: components["schemas"]["BackupHistory"][];
             /** @description The target. */
             target: string;
+        };
+        /** @description What is given up: either `history` with `records`, or `vanished`. */
+        BackupLossRequest: {
+            /** @description The ID of a history with records that this server lacks. */
+            history?: string | null;
+            /**
+             * Format: int64
+             * @description Their count, as `records_lacking` has it.
+             */
+            records?: number | null;
+            /**
+             * Format: int64
+             * @description The count of backups that have vanished from the target.
+             */
+            vanished?: number | null;
         };
         /** @description When something will be begun. */
         BackupNextRun: {
@@ -6756,6 +6847,19 @@ export interface components {
             /** @description All targets, as they are to be. */
             targets?: components["schemas"]["BackupTargetWanted"][] | null;
         };
+        /** @description Times that can be restored without a gap, in Unix milliseconds. */
+        BackupSpan: {
+            /**
+             * Format: int64
+             * @description The first.
+             */
+            from_ms: number;
+            /**
+             * Format: int64
+             * @description The last.
+             */
+            to_ms: number;
+        };
         /** @description The backups, as this node sees them. */
         BackupStatus: {
             /** @description What is wrong. */
@@ -6797,6 +6901,8 @@ export interface components {
             finished_ms: number;
             /** @description A full one. */
             full: boolean;
+            /** @description The ID of its history; omitted if its manifest is damaged. */
+            history?: string | null;
             /**
              * Format: int64
              * @description Up to which record it restores.
@@ -6810,6 +6916,8 @@ export interface components {
              *     says, or not yet.
              */
             keep_until_ms?: number | null;
+            /** @description It may be the last copy of records that this server lacks, so it is pinned; omitted if not. */
+            last_copy?: boolean;
             /** @description Its name. */
             name: string;
             /**
@@ -6910,6 +7018,8 @@ export interface components {
              * @description After failures: until when it is left alone.
              */
             rests_until_ms?: number | null;
+            /** @description How many backups that retention keeps have vanished from it; omitted if none has. */
+            vanished?: number | null;
         };
         /** @description A target. */
         BackupTargetWanted: {
@@ -12101,13 +12211,15 @@ export interface components {
             directory?: string | null;
             /** @description Only say what would happen. */
             dry_run?: boolean;
+            /** @description The ID of the history to restore; absent: the one that covers the moment. */
+            history?: string | null;
             /** @description The text of the key file, when the backup is encrypted. Not kept. */
             key?: string | null;
             /** @description Only these messages; absent: all of the channel. */
             message_ids?: string[] | null;
             /** @description Also where somebody wrote a newer text since. */
             overwrite?: boolean;
-            /** @description The fingerprint of who must have signed the backup. */
+            /** @description The fingerprint of who must have signed the backup; absent: this server. */
             signer?: string | null;
             /** @description The repository: one of the server's backup targets, by its name. */
             target?: string | null;
@@ -15065,6 +15177,8 @@ export interface components {
             estimate_ms?: number | null;
             /** @description The full that it rests on. */
             full: string;
+            /** @description The ID of its history. */
+            history: string;
             /**
              * Format: int64
              * @description Up to which record; null: a time was asked for, and only the records tell.
@@ -15217,6 +15331,8 @@ export interface components {
              * @description Why it stays; empty when it goes. `newest`, `drilled` (the newest that a drill restored), `pinned` and `unreadable` stay by any
              *     rules. `last`, `hourly`, `daily`, `weekly`, `monthly`: this rule keeps it. `needed_by`: one that stays rests on it. `too_young`:
              *     its days on an append-only target are not over. `append_only`: nothing is removed there. `no_rule`: all stay.
+             *     `last_copy`: it may have records that this server lacks. `held`: those were given up, but a legal hold exists. `other_history`: the
+             *     original of this restored server may need it. `other_installation`, `ahead`: another installation or node made it.
              */
             why: string[];
         };
@@ -15531,6 +15647,8 @@ export interface components {
         ServerRestoreAsked: {
             /** @description The end of this backup; with no `to_time_ms` either: the newest one's. */
             backup?: string | null;
+            /** @description The ID of the history to restore; absent: the one that covers the moment. */
+            history?: string | null;
             /** @description The text of the key file, when the backup is encrypted. Not kept. */
             key?: string | null;
             /** @description The organisation's name, typed by whoever means it. Looking needs none. */
@@ -15682,6 +15800,8 @@ export interface components {
         SetupRestoreAsked: {
             /** @description The end of this backup; with no `to_time_ms` either: the newest one's. */
             backup?: string | null;
+            /** @description The ID of the history to restore; absent: the one that covers the moment. */
+            history?: string | null;
             /** @description The text of the key file, when the backup is encrypted. Not kept. */
             key?: string | null;
             /** @description Where the backups are. */
@@ -15700,6 +15820,8 @@ export interface components {
         SetupRestoreFound: {
             /** @description The backups, the oldest first, also those that are not to be believed. */
             backups: components["schemas"]["BackupSummary"][];
+            /** @description The histories that they form. */
+            histories: components["schemas"]["BackupHistory"][];
             lost?: null | components["schemas"]["RestoreLoss"];
             /** @description What a restore would bring back. */
             preview: components["schemas"]["RestorePreview"];
@@ -17726,6 +17848,26 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    create_admin_backup_replacement: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     resume_admin_backups: {
         parameters: {
             query?: never;
@@ -18013,6 +18155,33 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["DrillReport"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_admin_backup_target_losse: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The target's name */
+                target: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BackupLossRequest"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

@@ -1,0 +1,373 @@
+//! The life of a repository: what is reported as done restores, and no last copy is pruned.
+
+use std::path::{Path, PathBuf};
+
+use holdfast_base::clock::now_ms;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::restore;
+use crate::support::backup::back_up_on;
+use crate::support::people::log_in;
+use crate::support::retention::NO_INDEX;
+use crate::support::{Options, PASSWORD, Pair, PairOptions, Person, Server, until};
+
+/// A server with one channel and the target `disk`, which keeps only the newest backup.
+struct Office {
+    server: Server,
+    owner: Person,
+    channel: String,
+    place: TempDir,
+}
+
+fn options() -> Options {
+    Options::plain().config(NO_INDEX)
+}
+
+fn copy(from: &Path, to: &Path) {
+    drop(std::fs::remove_dir_all(to));
+    assert!(std::process::Command::new("cp").arg("-a").args([from, to]).status().unwrap().success());
+}
+
+async fn run(server: &Server, line: &str) -> String {
+    server.command(&Vec::from_iter(line.split(' '))).run().await.expect(0).stdout.clone()
+}
+
+async fn refused(server: &Server, line: &str) -> String {
+    let finished = server.command(&Vec::from_iter(line.split(' '))).run().await;
+    format!("{}{}", finished.expect(1).stdout, finished.stderr)
+}
+
+/// A time after all that has happened, and before all that will.
+async fn moment() -> String {
+    let next =
+        async |after: u64| until("the clock goes on", async || Some(now_ms()).filter(|now| *now > after + 2)).await;
+    let at_ms = next(now_ms()).await;
+    next(at_ms).await;
+    jiff::Timestamp::from_millisecond(at_ms as i64).unwrap().to_string()
+}
+
+async fn texts(person: &Person, channel: &str) -> Vec<String> {
+    let bodies =
+        person.history(channel).await.into_iter().filter_map(|message| Some(message["body"].as_str()?.to_owned()));
+    bodies.filter(|body| !body.is_empty()).collect()
+}
+
+impl Office {
+    async fn open() -> Self {
+        let (server, owner) = Server::start_set_up(options()).await;
+        let (channel, place) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
+        let office = Self { server, owner, channel, place };
+        std::fs::create_dir(office.folder()).unwrap();
+        office.say("first").await;
+        run(&office.server, "backup set --keep-last 1 --keep-hourly 0 --keep-daily 0 --keep-weekly 0 --keep-monthly 0")
+            .await;
+        office.owner.add_backup_target(&office.folder()).await;
+        office
+    }
+
+    fn folder(&self) -> PathBuf {
+        self.place.path().join("backups")
+    }
+
+    async fn say(&self, text: &str) {
+        self.owner.say(&self.channel, text).await;
+    }
+
+    async fn back_up(&self, full: bool) -> String {
+        back_up_on(&self.owner.api, "disk", full).await["outcome"]["backup"].as_str().unwrap().to_owned()
+    }
+
+    async fn listing(&self) -> Value {
+        self.owner.api.get("/admin/backups/targets/disk/backups").await.expect(200)
+    }
+
+    /// Prunes, and says whether a backup is still there.
+    async fn keeps(&self, backup: &str) -> bool {
+        run(&self.server, "backup prune disk").await;
+        self.listing().await["backups"].as_array().unwrap().iter().any(|one| one["name"] == backup)
+    }
+
+    async fn alarms(&self) -> Vec<String> {
+        let status = self.owner.api.get("/admin/backups").await.expect(200);
+        status["alarms"].as_array().unwrap().iter().map(|alarm| alarm["code"].as_str().unwrap().to_owned()).collect()
+    }
+
+    async fn sign_in(&self, server: &Server) -> Person {
+        Person::from_answer(&server.api(), &log_in(&server.api(), &self.owner.username, PASSWORD).await.json())
+    }
+
+    /// Restores over the server's own data.
+    async fn go_back(&mut self, more: &[&str]) {
+        self.server.stop().await;
+        let command = restore(&self.folder(), self.server.data()).argument("--force");
+        more.iter().fold(command, |command, word| command.argument(word)).run().await.expect(0);
+        self.server.start_again().await;
+        self.owner = self.sign_in(&self.server).await;
+    }
+
+    /// What the channel reads after a restore on another machine, or why that is refused.
+    async fn restored(&self, more: &[&str]) -> Result<Vec<String>, String> {
+        let scratch = tempfile::tempdir().unwrap();
+        let data = scratch.path().join("data");
+        let command = restore(&self.folder(), &data).argument("--rehearsal");
+        let finished = more.iter().fold(command, |command, word| command.argument(word)).run().await;
+        if !data.exists() {
+            return Err(finished.expect(1).stderr.clone());
+        }
+        let server = Server::start(options().data(&data)).await;
+        Ok(texts(&self.sign_in(&server).await, &self.channel).await)
+    }
+
+    /// The first history with this relation to the server.
+    async fn history(&self, relation: &str) -> Value {
+        let listing = self.listing().await;
+        let found = listing["histories"].as_array().unwrap().iter().find(|one| one["relation"] == relation);
+        found.unwrap_or_else(|| panic!("none is {relation}: {listing}")).clone()
+    }
+}
+
+fn accept(history: &Value) -> String {
+    format!(
+        "backup accept-loss disk --history {} --records {}",
+        history["id"].as_str().unwrap(),
+        history["records_lacking"]
+    )
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rolled_back_machine_keeps_the_last_copy_until_an_admin_confirms_the_count() {
+    let mut office = Office::open().await;
+    let image = office.place.path().join("image");
+    office.server.stop().await;
+    copy(office.server.data(), &image);
+    office.server.start_again().await;
+    office.owner = office.sign_in(&office.server).await;
+    office.say("lost").await;
+    let during = moment().await;
+    let last = office.back_up(false).await;
+    office.server.stop().await;
+    copy(&image, office.server.data());
+    office.server.start_again().await;
+    office.owner = office.sign_in(&office.server).await;
+
+    let alarm = until("the alarm at the start", async || office.owner.finding("backup_last_copy").await).await;
+    assert_eq!(alarm["level"], "critical");
+    for _ in 0..4 {
+        office.say("since").await;
+        office.back_up(true).await;
+    }
+    assert!(office.keeps(&last).await);
+    assert_eq!(office.restored(&["--to-time", &during]).await.unwrap(), ["first", "lost"]);
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "since", "since", "since", "since"]);
+    assert!(refused(&office.server, &format!("backup unpin disk {last}")).await.contains("accept-loss"));
+    // The storage's owner keeps it too.
+    run(&office.server, &format!("backup prune --from {} --keep-last 1", office.folder().display())).await;
+    assert!(office.keeps(&last).await);
+
+    let lost = office.history("lost").await;
+    assert!(alarm["text"].as_str().unwrap().contains(&accept(&lost)), "{alarm} {lost}");
+    assert!(refused(&office.server, &format!("{}0", accept(&lost))).await.contains("that this server lacks, not"));
+    run(&office.server, &accept(&lost)).await;
+    assert!(!office.keeps(&last).await);
+    assert_eq!(office.alarms().await, [""; 0]);
+    assert_eq!(office.owner.audited("backups.unpin").await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn backups_with_held_evidence_stay_after_a_restore_even_when_they_are_given_up() {
+    let mut office = Office::open().await;
+    run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+    let earlier = office.back_up(true).await;
+    office.owner.change(&office.owner.say(&office.channel, "evidence").await, None).await;
+    let last = office.back_up(true).await;
+    office.go_back(&["--backup", &earlier]).await;
+    office.back_up(false).await;
+    assert!(office.keeps(&earlier).await, "the original may still be running");
+    let lost = office.history("lost").await;
+    assert!(refused(&office.server, &accept(&lost)).await.contains("confirm-replacement"));
+    run(&office.server, "backup confirm-replacement").await;
+    run(&office.server, &accept(&lost)).await;
+    assert!(office.keeps(&last).await && !office.keeps(&earlier).await);
+    assert_eq!((office.alarms().await, &office.history("held").await["id"]), (vec![], &lost["id"]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_installation_is_refused_and_changes_nothing() {
+    let office = Office::open().await;
+    let files =
+        || std::process::Command::new("find").arg(office.folder()).args(["-printf", "%p %T@\n"]).output().unwrap();
+    let (before, (stranger, admin)) = (files(), Server::start_set_up(options()).await);
+    let added = run(&stranger, &format!("backup target add nas --directory {}", office.folder().display())).await;
+    assert!(added.contains("another installation") && added.contains("holdfast restore"), "{added}");
+    for line in ["backup now", "backup prune nas", "backup drill nas"] {
+        assert!(refused(&stranger, line).await.contains("another installation"), "{line}");
+    }
+    until("the alarm", async || admin.finding("repository_foreign").await).await;
+    assert_eq!(admin.api.get("/admin/backups").await.expect(200)["targets"][0]["backups"], 0);
+    assert_eq!(files(), before);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_spare_that_gives_no_answer_backs_up_beside_the_original_and_changes_nothing_of_it() {
+    let office = Office::open().await;
+    let anna = office.owner.invite("member", &[&office.channel]).await;
+    anna.say(&office.channel, "Anna's").await;
+    let shared = office.back_up(false).await;
+    let data = office.place.path().join("spare");
+    restore(&office.folder(), &data).run().await.expect(0);
+    let spare = Server::start(options().data(&data)).await;
+    let tester = office.sign_in(&spare).await;
+    let request =
+        run(&spare, &format!("--json retention erase {} --delete-messages --reason Test", anna.username)).await;
+    let request: Value = serde_json::from_str(&request).unwrap();
+    run(&spare, &format!("retention approve {}", request["approval"]["id"].as_str().unwrap())).await;
+    tester.until_texts(&office.channel, &["first"]).await;
+    back_up_on(&tester.api, "disk", false).await;
+    tester.say(&office.channel, "test").await;
+    office.say("production").await;
+    let both = moment().await;
+    office.back_up(false).await;
+    back_up_on(&tester.api, "disk", true).await;
+    run(&spare, "backup prune disk").await;
+    assert!(tester.finding("restore_unconfirmed").await.is_some());
+    drop(spare);
+
+    assert!(office.keeps(&shared).await);
+    for more in [&[][..], &["--to-time", &both]] {
+        assert_eq!(office.restored(more).await.unwrap(), ["first", "Anna's", "production"], "{more:?}");
+    }
+    let copy = office.history("restored_copy").await;
+    assert_eq!((office.alarms().await, &copy["backups"]), (vec!["backup_other_history".to_owned()], &json!(1)));
+    assert_eq!(office.restored(&["--history", copy["id"].as_str().unwrap()]).await.unwrap(), ["first", "test"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn listed_times_restore_behind_gaps_and_restores_whole_or_as_deleted_messages() {
+    let mut office = Office::open().await;
+    let message = office.owner.say(&office.channel, "contract").await;
+    let early = moment().await;
+    let pinned = office.back_up(false).await;
+    run(&office.server, &format!("backup pin disk {pinned}")).await;
+    // Past the second to which a listing rounds the end of the pinned backup.
+    let end_ms = office.listing().await["histories"][0]["spans"][0]["to_ms"].as_u64().unwrap();
+    until("that second is over", async || (now_ms() > end_ms).then_some(())).await;
+    let in_gap = moment().await;
+    office.back_up(true).await;
+    let base = office.back_up(true).await;
+    assert!(office.keeps(&pinned).await);
+    office.say("undone").await;
+    let late = moment().await;
+    office.back_up(false).await;
+    office.go_back(&["--backup", &base, "--replace-original"]).await;
+    office.owner.change(&message, None).await;
+    office.back_up(false).await;
+
+    assert_eq!(office.restored(&["--to-time", &early]).await.unwrap(), ["first", "contract"]);
+    assert_eq!(office.restored(&["--to-time", &late]).await.unwrap(), ["first", "contract", "undone"]);
+    assert!(office.restored(&["--to-time", &in_gap]).await.unwrap_err().contains("moment_not_covered"));
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
+    for time in [&early, &late] {
+        let line = format!("restore --live --target disk --channel {} --to-time {time} --dry-run", office.channel);
+        assert!(run(&office.server, &line).await.starts_with("Would restore 1 of"), "{time}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_admin_chooses_between_two_servers_that_wrote_at_the_same_time() {
+    let mut office = Office::open().await;
+    let data = office.place.path().join("clone");
+    office.server.stop().await;
+    copy(office.server.data(), &data);
+    office.server.start_again().await;
+    office.owner = office.sign_in(&office.server).await;
+    let clone = Server::start(options().data(&data)).await;
+    let twin = office.sign_in(&clone).await;
+    office.say("here").await;
+    twin.say(&office.channel, "there").await;
+    let both = moment().await;
+    office.back_up(false).await;
+    back_up_on(&twin.api, "disk", false).await;
+    office.back_up(false).await;
+
+    assert!(office.restored(&["--to-time", &both]).await.unwrap_err().contains("history_ambiguous"));
+    for (relation, text) in [("current", "here"), ("lost", "there")] {
+        let id = office.history(relation).await["id"].as_str().unwrap().to_owned();
+        assert_eq!(office.restored(&["--to-time", &both, "--history", &id]).await.unwrap(), ["first", text]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn vanished_backups_and_a_failed_drill_stay_alarms_after_a_new_backup() {
+    let office = Office::open().await;
+    let chunk =
+        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
+    let mut bytes = std::fs::read(&chunk).unwrap();
+    bytes[20] ^= 1;
+    std::fs::write(&chunk, bytes).unwrap();
+    refused(&office.server, "backup drill disk").await;
+    office.back_up(false).await;
+    assert_eq!(office.alarms().await, ["drill_failed"]);
+    run(&office.server, "backup drill disk").await;
+    assert_eq!(office.alarms().await, [""; 0]);
+
+    for file in Vec::from_iter(office.folder().join("manifests").read_dir().unwrap()) {
+        let path = file.unwrap().path();
+        std::fs::rename(&path, path.with_extension("locked")).unwrap();
+    }
+    office.back_up(false).await;
+    assert_eq!(office.owner.finding("backups_vanished").await.unwrap()["level"], "critical");
+    refused(&office.server, "backup accept-loss disk --vanished 9").await;
+    run(&office.server, "backup accept-loss disk --vanished 1").await;
+    assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_log_stops_no_backup() {
+    let mut office = Office::open().await;
+    for text in ["a sector goes bad here", "last"] {
+        office.say(text).await;
+    }
+    office.server.stop().await;
+    let segments = office.server.data().join("log").read_dir().unwrap().map(|file| file.unwrap().path());
+    let segment = segments.filter(|path| path.extension().is_some_and(|end| end == "seg")).max().unwrap();
+    let at = std::fs::read(&segment).unwrap().windows(8).position(|bytes| bytes == b"a sector").unwrap();
+    let file = std::fs::OpenOptions::new().write(true).open(&segment).unwrap();
+    std::os::unix::fs::FileExt::write_all_at(&file, b"A", at as u64).unwrap();
+    office.server.start_again().await;
+    office.owner = office.sign_in(&office.server).await;
+
+    assert!(run(&office.server, "backup now").await.contains("the log cannot be read"));
+    office.say("afterwards").await;
+    office.back_up(false).await;
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "a sector goes bad here", "last", "afterwards"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn promote_counts_the_records_that_a_target_has_and_names_one_that_is_gone() {
+    let (mut pair, place) = (Pair::start(PairOptions::default()).await, tempfile::tempdir().unwrap());
+    let active = pair.protected().await;
+    let (owner, standby) = (pair.person(active, &pair.owner), 1 - active);
+    let channel = owner.channel("public", &[]).await;
+    owner.add_backup_target(place.path()).await;
+    let gone = json!({"place": {"kind": "directory", "path": place.path().join("unplugged")}});
+    owner.api.put("/admin/backups/targets/usb", gone).await.expect(200);
+    pair.equal_logs().await;
+    pair.nodes[standby].stop().await;
+    for _ in 0..7 {
+        owner.say(&channel, "alone").await;
+    }
+    let backup = back_up_on(&owner.api, "disk", false).await["outcome"]["backup"].as_str().unwrap().to_owned();
+    pair.nodes[active].kill9();
+    pair.nodes[standby].spawn();
+
+    let path = "/api/v1/admin/pair/promotion";
+    let report =
+        until("it answers", async || crate::support::pair::admin_get(pair.nodes[standby].data(), path).await).await;
+    let text = report["text"].as_str().unwrap();
+    assert!(report["records_lost"].as_u64().unwrap() >= 7 && text.contains(&backup), "{report}");
+    assert!(
+        text.contains("did not answer, and may have more records: usb") && !text.contains("have 0 records"),
+        "{report}"
+    );
+}
