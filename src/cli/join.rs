@@ -64,6 +64,7 @@ pub(super) fn join_data_node(global: &Global, args: &JoinArgs, output: &Output) 
     let parse = |url: &str| url.parse::<WebAddress>().map_err(|error| CliError::usage(format!("{url:?}: {error}")));
     let public_url = args.public_url.as_deref().map(parse).transpose()?;
     let options = MemberOptions { name: args.applying.name.clone(), public_url };
+    super::restore_purpose::refuse_in_rehearsal(&global.data)?;
     let invitation = accepted(&args.invitation, PairMemberKind::Data, args.applying.yes)?;
     let data = &global.data;
     as_owner(data)?;

@@ -47,6 +47,7 @@ mod hold;
 mod import;
 pub(crate) mod jobs;
 pub(crate) mod logs;
+mod restore_purpose;
 mod retention;
 mod scrub;
 pub(crate) mod support;

@@ -9,7 +9,7 @@ use holdfast_backup::crypt::{Identity, read_identities};
 use holdfast_backup::manifest::{BackupKind, Manifest};
 use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::{
-    self, Catalogue, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
+    self, Catalogue, Moment, Purpose, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
 };
 use holdfast_base::input::time::{machine_zone, moment, shown};
 use holdfast_base::ops::owner::Owner;
@@ -22,6 +22,7 @@ use tokio_util::sync::CancellationToken;
 use super::admin_client::AdminClient;
 use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
+use super::restore_purpose::{Answers, check_rehearsal, split_warning};
 use super::{CliError, Global, Output};
 use crate::limits;
 
@@ -64,6 +65,9 @@ new directory is moved into place atomically at the end.
 After a restore, all users are signed out and the server runs as a single node.
 Set up the pair again with `holdfast pair invite`.
 
+On a terminal, it asks whether the restored server replaces the original or is
+a rehearsal, unless --replace-original or --rehearsal is given.
+
 Examples:
   holdfast restore --from /mnt/usb/backups --list
       list the backups
@@ -76,6 +80,8 @@ Examples:
       restore to that point in time
   holdfast restore --target-file store.toml --data /srv/holdfast --key key.txt
       restore from S3, WebDAV or SFTP on a new machine
+  holdfast restore --from /mnt/usb/backups --data /srv/rehearsal --rehearsal
+      restore a copy that is safe to run beside the original
   holdfast serve --data /srv/holdfast
       then start the server
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --live \\
@@ -108,6 +114,8 @@ pub struct RestoreArgs {
     /// Move the existing contents of the data directory aside (never deletes them)
     #[arg(long, conflicts_with = "live")]
     force: bool,
+    #[command(flatten)]
+    answers: Answers,
     /// Skip and list files that are missing or damaged in the backup
     #[arg(long, conflicts_with = "live")]
     skip_damaged_files: bool,
@@ -157,6 +165,8 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         skip_damaged_files: args.skip_damaged_files,
         in_use: None,
     };
+    let acts = !args.list && !args.dry_run;
+    let purpose = if acts { args.answers.complete(&global.data, args.force, output)? } else { args.answers.purpose() };
     let progress = Said::new();
     blocking(|cancel| {
         let options = prepare(args.from.repository()?);
@@ -165,20 +175,22 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         }
         let tell = |at: restore::Progress| progress.say(at);
         if args.dry_run {
-            let preview = restore::preview(&options, &tell, cancel).map_err(|e| refused(&e))?;
+            let mut preview = restore::preview(&options, &tell, cancel).map_err(|e| refused(&e))?;
+            preview.warnings.extend(split_warning(&global.data));
             output.show(&preview, &preview_text(&preview))?;
-            // What is in the way of the restore is in the way of the rehearsal, but only after it has said all it knows.
+            check_rehearsal(&global.data, purpose)?;
+            // What is in the way of the restore is in the way of the dry run, but only after it has said all it knows.
             return restore::check_place(&options, &preview).map_err(|e| refused(&e));
         }
         // The new directory takes the place of the one that was made for the service.
         let is_of_service = global.data == service_data(Path::new("/"));
         let of_service = || is_of_service.then(|| Owner::other_than_root(Path::new(SERVICE_HOME))).flatten();
         let owner = Owner::other_than_root(&global.data).or_else(of_service);
-        let report = restore::restore(&options, &tell, cancel).map_err(|e| refused(&e))?;
+        let report = restore::restore_for(&options, purpose, &tell, cancel).map_err(|e| refused(&e))?;
         if let Some(owner) = owner {
             owner.give(&options.destination).map_err(CliError::failed)?;
         }
-        output.show(&report, &report_text(&report, &options))
+        output.show(&report, &report_text(&report, &options, purpose))
     })
 }
 
@@ -370,7 +382,7 @@ fn preview_text(preview: &RestorePreview) -> String {
     text
 }
 
-fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
+fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option<Purpose>) -> String {
     let counts = &report.counts;
     let mut text = format!(
         "Restored {:?} as of {} (record {}) from backup {}, signed by {}\n  {}, {}, {}, {}\n  \
@@ -397,7 +409,10 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
     text.push_str(&format!("\nStart the server:  holdfast serve --data {}\n", options.destination.display()));
-    if report.site_paused {
+    let is_rehearsal = purpose == Some(Purpose::Rehearsal);
+    if report.site_paused && is_rehearsal {
+        text.push_str("This is the rehearsal of one of several sites. Only owners can sign in.\n");
+    } else if report.site_paused {
         text.push_str("This is one of several sites. Only owners can sign in until you run:  holdfast site resume\n");
     } else {
         text.push_str("All users must sign in again.\n");

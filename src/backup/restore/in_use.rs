@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::write_private;
+use holdfast_base::ops::restore_purpose::{REHEARSAL_FILE, REPLACEMENT_FILE};
 use holdfast_core::command::RestoredBy;
 
 use super::desk::{JobState, RestoreJob};
@@ -20,8 +21,20 @@ pub(super) const NOTE: &str = "restored.json";
 pub(super) const ASIDE: &str = "before-restore-";
 /// What a server makes in its data directory and another history must not find. What else somebody keeps there stays at its place: a
 /// key, a program, even a folder of backups.
-pub(super) const OURS: [&str; 10] =
-    ["log", "state", "snapshots", "blobs", "pair", "quarantine", "bootstrap", "backup", "scratch", "setup-link.txt"];
+pub(super) const OURS: [&str; 12] = [
+    "log",
+    "state",
+    "snapshots",
+    "blobs",
+    "pair",
+    "quarantine",
+    "bootstrap",
+    "backup",
+    "scratch",
+    "setup-link.txt",
+    REHEARSAL_FILE,
+    REPLACEMENT_FILE,
+];
 /// What a backup may have of the machine that made it.
 const OF_THE_MACHINE: [&str; 2] = ["tls", "holdfast.toml"];
 

@@ -12,11 +12,15 @@ pub mod first_run;
 pub mod in_use;
 pub mod live;
 pub mod loss;
+mod machine;
 mod mounted;
 pub mod open;
 mod plan;
+mod purpose;
+mod removals;
 mod resume;
 mod retention;
+pub mod returning;
 pub(crate) mod stage;
 #[cfg(test)]
 mod tests;
@@ -41,11 +45,13 @@ pub use fetch::{Progress, Stage};
 pub(crate) use open::Counts;
 pub(crate) use plan::Plan;
 pub use plan::{Catalogue, Moment};
+pub use purpose::Purpose;
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
 use fetch::{Source, WantedBlob};
 use in_use::InUse;
+use machine::Machine;
 use open::Opened;
 use stage::Staging;
 
@@ -129,7 +135,7 @@ pub struct RestoreReport {
     /// It is one of several sites, and its links stay closed until `holdfast site resume`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub site_paused: bool,
-    /// What became of the configuration and the installed certificate, in English.
+    /// What the admin should know, in English: the purpose, what was removed again, what is back, the configuration.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
 }
@@ -261,9 +267,32 @@ pub fn restore(
     tell: Tell<'_>,
     cancel: &CancellationToken,
 ) -> Result<RestoreReport, RestoreError> {
+    restore_for(options, None, tell, cancel)
+}
+
+/// The same, and records in the restored directory what it is for. `None`: the admin has not said.
+///
+/// # Errors
+/// As [`restore`].
+pub fn restore_for(
+    options: &RestoreOptions,
+    purpose: Option<Purpose>,
+    tell: Tell<'_>,
+    cancel: &CancellationToken,
+) -> Result<RestoreReport, RestoreError> {
     if stage::is_mount_point(&options.destination) {
-        return mounted::restore(options, tell, cancel);
+        return mounted::restore(options, purpose, tell, cancel);
     }
+    build_and_place(options, (purpose, &options.destination), tell, cancel)
+}
+
+/// `replaced` is the data directory whose configuration and certificates are kept.
+fn build_and_place(
+    options: &RestoreOptions,
+    (purpose, replaced): (Option<Purpose>, &Path),
+    tell: Tell<'_>,
+    cancel: &CancellationToken,
+) -> Result<RestoreReport, RestoreError> {
     let started = Instant::now();
     let source = options.source(tell, cancel);
     stage::check_destination(&options.destination, options.force)?;
@@ -289,16 +318,20 @@ pub fn restore(
     let by = options.in_use.as_ref().map(|in_use| in_use.by.clone());
     (report.files_missing, report.missing_names) = missing_files(&opened, &checked.blobs)?;
     // A server that is in use keeps its own certificates.
-    let new_ca = options.in_use.is_none() && plan.extras().is_empty() && !plan.is_encrypted();
+    let machine = Machine::at(replaced, plan);
+    let keeps_ca = options.in_use.is_some() || machine.has_trusted_certificates();
+    let new_ca = !keeps_ca && plan.extras().is_empty() && !plan.is_encrypted();
     report.notes.clone_from(&lists.warnings);
+    let listed = lists.removals();
     let commands = lists.into_commands(opened.node.projection()).map_err(RestoreError::state)?;
     if !commands.is_empty() {
         report
             .notes
             .push("Expiry is paused until an admin confirms the retention policies and legal holds.".to_owned());
     }
-    let (node, epoch, remaining) = open::begin_again(opened, (plan, by, new_ca), commands, staging.dir())?;
-    (report.checklist, report.site_paused) = (remaining.checklist, remaining.site_paused);
+    let (node, epoch, remaining) = open::begin_again(opened, (plan, by, new_ca), (commands, &listed), staging.dir())?;
+    report.notes.insert(0, purpose::mark(staging.dir(), purpose, remaining.restore_id)?);
+    remaining.add_to(&mut report);
     let cluster: [u8; 16] = data_encoding::HEXLOWER
         .decode(plan.base().cluster.as_bytes())
         .ok()
@@ -311,26 +344,12 @@ pub fn restore(
     if let Some(in_use) = &options.in_use {
         in_use.prepare((staging.dir(), &options.destination), &mut report)?;
     } else {
-        report.notes.extend(complete_configuration(plan, staging.dir())?);
+        report.notes.extend(machine.configure(plan, staging.dir())?);
     }
     let aside = staging.place(options.force, now_ms())?;
     report.moved_aside = aside.or(report.moved_aside);
     report.took_ms = started.elapsed().as_millis() as u64;
     Ok(report)
-}
-
-/// Adds the other nodes' policy to the restored configuration, and returns what the admin should check.
-fn complete_configuration(plan: &Plan, dir: &Path) -> Result<Vec<String>, RestoreError> {
-    if !plan.is_encrypted() {
-        let note = "An unencrypted backup has no holdfast.toml and no installed certificate. If you had password rules, a virus \
-                    scanner or a certificate, set them up again.";
-        return Ok(vec![note.to_owned()]);
-    }
-    let origin = dir.join("holdfast.toml").exists().then(|| {
-        format!("holdfast.toml is that of node {}: check its addresses and paths on this machine.", plan.newest().node)
-    });
-    let notes = holdfast_replication::restore_policy(dir).map_err(RestoreError::io("write into", dir))?;
-    Ok(origin.into_iter().chain(notes).collect())
 }
 
 /// The files that a restored state refers to and the backup lacks: how many, and the first of them for people.
@@ -381,7 +400,8 @@ pub fn preview(
     let source = options.source(tell, cancel);
     let checked = check_for_preview(&source, options)?;
     let plan = &checked.plan;
-    let mut warnings = retention::Lists::find(options, plan)?.warnings;
+    let lists = retention::Lists::find(options, plan)?;
+    let mut warnings = [lists.removals().warnings(plan), lists.warnings].concat();
     for check in
         [stage::check_destination(&options.destination, options.force), options.check_room(checked.unpacked_bytes())]
     {
@@ -392,7 +412,10 @@ pub fn preview(
     if plan.is_encrypted() && options.keys.is_empty() {
         warnings.push("the restore needs the private key: --key FILE".to_owned());
     }
-    if !plan.is_encrypted() && options.in_use.is_none() {
+    if !plan.is_encrypted()
+        && options.in_use.is_none()
+        && !Machine::at(&options.destination, plan).has_trusted_certificates()
+    {
         warnings.push(
             "the backup is not encrypted, so it has no certificates: the server will create a new CA certificate"
                 .to_owned(),

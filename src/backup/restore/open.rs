@@ -26,6 +26,7 @@ use super::build::snapshot_dir;
 use super::error::RestoreError;
 use super::fetch::Source;
 use super::plan::Plan;
+use super::removals::{Listed, Removed, Tally};
 use crate::limits;
 use crate::manifest::Manifest;
 
@@ -304,9 +305,10 @@ fn count_messages(state: &Projection) -> Result<u64, ViewError> {
 pub(super) fn begin_again(
     opened: Opened,
     (plan, by, new_ca): (&Plan, Option<RestoredBy>, bool),
-    retention: Vec<Command>,
+    (retention, listed): (Vec<Command>, &Listed),
     dir: &Path,
 ) -> Result<(u16, Epoch, Remaining), RestoreError> {
+    let tally = listed.tally(opened.node.projection(), &retention).map_err(RestoreError::state)?;
     let before = opened.node.projection().row::<rows::Pair>(Key::Pair).map_err(RestoreError::state)?;
     let next = before.and_then(|pair| u16::try_from(pair::next_number(&pair)).ok());
     let number = next.unwrap_or(plan.newest().node);
@@ -321,20 +323,40 @@ pub(super) fn begin_again(
     };
     let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by, new_ca };
     let noted =
-        note_restore(&node, epoch, note, retention).and_then(|()| remaining(&node).map_err(RestoreError::state));
+        note_restore(&node, epoch, note, retention).and_then(|()| remaining(&node, tally).map_err(RestoreError::state));
     node.stop(Duration::from_secs(1));
     noted.map(|tasks| (number, epoch, tasks))
 }
 
 /// What an admin has to do after a restore.
 pub(super) struct Remaining {
-    pub(super) checklist: Vec<OpenRestoreTask>,
-    pub(super) site_paused: bool,
+    checklist: Vec<OpenRestoreTask>,
+    site_paused: bool,
+    /// The ID in the `LastRestore` row; 0 under the rules of a version that has none.
+    pub(super) restore_id: u64,
+    removed: Removed,
+    /// The sentences about access that is back.
+    returning: Vec<String>,
 }
 
-fn remaining(node: &Node) -> Result<Remaining, holdfast_core::view::ViewError> {
+impl Remaining {
+    pub(super) fn add_to(self, report: &mut super::RestoreReport) {
+        report.counts.messages = report.counts.messages.saturating_sub(self.removed.messages);
+        report.notes.extend(self.removed.notes(self.site_paused).into_iter().chain(self.returning));
+        (report.checklist, report.site_paused) = (self.checklist, self.site_paused);
+    }
+}
+
+fn remaining(node: &Node, before: Option<Tally>) -> Result<Remaining, holdfast_core::view::ViewError> {
     let site_paused = holdfast_core::sites::own(node.projection())?.is_some_and(|site| site.paused);
-    Ok(Remaining { checklist: checklist::open_tasks(node.projection())?, site_paused })
+    let view = node.projection();
+    Ok(Remaining {
+        checklist: checklist::open_tasks(view)?,
+        site_paused,
+        restore_id: view.row::<rows::Reference>(Key::LastRestore)?.map_or(0, |row| row.id),
+        removed: before.map(|tally| tally.removed(view)).transpose()?.unwrap_or_default(),
+        returning: super::returning::notes(view)?,
+    })
 }
 
 fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore, retention: Vec<Command>) -> Result<(), RestoreError> {

@@ -3,6 +3,7 @@
 
 use std::io::ErrorKind;
 
+use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::command::Command;
 use holdfast_core::refusal::{RefusalCode, RuleError};
 use holdfast_core::retention::commands::Action;
@@ -10,6 +11,7 @@ use holdfast_core::retention::{jobs, manifest};
 use holdfast_core::view::{View, ViewError};
 
 use super::first_run::FirstRun;
+use super::removals::Listed;
 use super::{Plan, RestoreError, RestoreOptions};
 use crate::BackupError;
 use crate::retention_list::{self, RetentionList};
@@ -45,7 +47,8 @@ impl Lists {
         let destination = options.destination.as_path();
         let data = destination.parent().filter(|parent| FirstRun::destination(parent) == destination);
         // A running server, and a restore to a mount point, build the new data inside the old.
-        for dir in data.into_iter().chain([destination]) {
+        // What was erased or held in a rehearsal was only tried.
+        for dir in data.into_iter().chain([destination]).filter(|dir| !is_rehearsal(dir)) {
             match RetentionList::read_local(dir) {
                 Ok(list) => found.lists.push(list),
                 Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
@@ -65,6 +68,11 @@ impl Lists {
             found.warnings.push(text.to_owned());
         }
         Ok(found)
+    }
+
+    /// The erasures and floors that the lists have.
+    pub(super) fn removals(&self) -> Listed {
+        Listed::of(self.lists.iter().map(|list| &list.manifest))
     }
 
     /// The commands that merge the lists into a restored state. Without a list, the state's own pauses expiry.
