@@ -159,7 +159,16 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         on_standby: config.pair.on_standby.clone(),
         level: level_held(config.pair.level_max),
     };
-    Ok(report.with(pair.run()?))
+    Ok(report.with(pair.run()?).with(Vec::from_iter(check_rehearsal(patient.data))))
+}
+
+fn check_rehearsal(data: &Path) -> Option<Check> {
+    // An unreadable directory has a check of its own.
+    data.join(holdfast_base::ops::restore_purpose::REHEARSAL_FILE).exists().then(|| {
+        let found =
+            "this is a rehearsal: it writes to no backup target, and contacts no peer, site, mail server or webhook";
+        Check::warn("rehearsal", found, "to replace the original, restore again with --replace-original")
+    })
 }
 
 /// The newest time in the log on disk; `None` if there is no readable log.

@@ -99,7 +99,9 @@ fn fallback(app: &App, request: &Request, serve: Serve) -> Response {
         return ApiError::not_found().into_response();
     }
     let mut origins = app.face.nodes().to_vec();
-    for origin in holdfast_core::sites::profile::origins(app.node.projection()).unwrap_or_default() {
+    // The page of a rehearsal must not move to a real site.
+    let sites = holdfast_core::sites::profile::origins(app.node.projection()).ok().filter(|_| !app.is_rehearsal);
+    for origin in sites.unwrap_or_default() {
         origins.extend((!origins.contains(&origin)).then_some(origin));
     }
     let ancestors = path.starts_with("/embed/").then(|| holdfast_core::chat::apps::origins(app.node.projection()));

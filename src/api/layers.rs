@@ -108,6 +108,9 @@ async fn answer(app: &App, rules: RouteRules, request: Request, next: Next) -> R
     if request.extensions().get::<Interrupted>().is_some() {
         return ApiError::from(&ProposeError::NotActive).into_response();
     }
+    if let Some(refusal) = super::rehearsal::refusal(app, &request) {
+        return refusal.into_response();
+    }
     if request.uri().path().starts_with("/api/") {
         let takes_writes = match wait_for_state(app, request.method(), request.headers()).await {
             Ok(takes_writes) => takes_writes,

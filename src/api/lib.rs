@@ -13,6 +13,7 @@ pub mod message_id;
 pub mod page;
 pub mod pass_through;
 pub mod peer_forwarding;
+mod rehearsal;
 pub mod routes;
 pub mod serve_file;
 pub mod staleness;
@@ -112,6 +113,8 @@ pub struct AppParts {
     pub request_ids: RequestIds,
     /// The full-text search.
     pub search: SearchIndex,
+    /// The data directory is a rehearsal: the server contacts no other system.
+    pub is_rehearsal: bool,
     /// Set while the server shuts down.
     pub stopping: tokio_util::sync::CancellationToken,
 }

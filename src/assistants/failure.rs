@@ -17,6 +17,7 @@ const SENTENCES: &[(&str, &str, &str)] = &[
     ("source_unavailable", "A source was deleted or is no longer accessible. Ask again.", "有来源已被删除或无法访问，请重新提问。"),
     ("forbidden", "You do not have permission to use this assistant.", "您没有使用此助手的权限。"),
     ("model_not_allowed", "The model server's address is not among the allowed addresses.", "模型服务器的地址不在允许的地址列表中。"),
+    ("model_rehearsal", "This server is a rehearsal, and contacts no model server.", "本服务器是模拟恢复的副本，不会连接模型服务器。"),
     ("model_unknown_host", "The model server's host name cannot be resolved.", "无法解析模型服务器的主机名。"),
     ("model_unreachable", "The model server cannot be reached.", "无法连接模型服务器。"),
     ("model_certificate", "The model server's certificate is not trusted.", "模型服务器的证书不受信任。"),

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use holdfast_admin::insight::Insight;
 use holdfast_admin::joining::{self, Finished};
+use holdfast_admin::overview::StartNotice;
 use holdfast_backup::restore::first_run;
 use holdfast_base::clock::now_ms;
 use holdfast_base::config::{FlagSettings, Loaded, Sources, load};
@@ -15,6 +16,7 @@ use holdfast_base::ops::limits::raise_open_files;
 use holdfast_base::ops::lockfile::DataLock;
 use holdfast_base::ops::log_ring::LogRing;
 use holdfast_base::ops::logging::{self, LogGuard, LogOptions};
+use holdfast_base::ops::restore_purpose;
 use holdfast_base::rate_limit::LoginLimits;
 use holdfast_replication::Hooks;
 use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
@@ -100,6 +102,9 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
     }
     let dir = restored(dir)?;
     let options = service_options((dir, lock), Insight::new(logs, loaded))?;
+    if options.is_rehearsal {
+        tracing::warn!("{}", StartNotice::rehearsal().text);
+    }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(CliError::failed)?;
     let ended = runtime.block_on(serve(options, output));
     // What is left are requests that nobody waits for; the log and the state are closed already.
@@ -249,6 +254,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
     let proxies = config.server.trusted_proxies.iter().filter_map(|address| address.parse().ok()).collect();
     let level_max = holdfast_admin::update::level_max(config.pair.level_max, data.0.root());
     Ok(ServiceOptions {
+        is_rehearsal: restore_purpose::is_rehearsal(data.0.root()),
         dir: data.0,
         lock: data.1,
         listen,

@@ -22,18 +22,13 @@ const CERTIFICATE_CHECK_SECONDS: u64 = 6 * 3_600;
 pub(super) async fn chores(app: AdminState) {
     tokio::join!(
         every_second(app.clone()),
-        outgoing::keep(app.app.clone()),
+        Box::pin(contact_others(&app)),
         planned::keep(app.app.clone()),
-        app.directories.keep(&app.group),
         Box::pin(holdfast_services::user_groups::reconciler::run(&app.node, app.names.departments())),
-        app.mailer.keep(&app.node, || app.notifier(None)),
         holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
         holdfast_services::notifications::keywords::watch_replies(app.node.clone(), app.hub.clone()),
         wake_phones(&app),
         holdfast_api::audit_notes::keep(&app),
-        app.syslog.keep(&app.node),
-        Box::pin(holdfast_admin::feed::keep(&app)),
-        Box::pin(holdfast_admin::takeover::keep(&app)),
         Box::pin(app.assistants.run()),
         recheck_sessions(&app),
         Box::pin(holdfast_compliance::sign_in::run(&app, &app.data)),
@@ -43,6 +38,21 @@ pub(super) async fn chores(app: AdminState) {
         Box::pin(indexes::build_when_due(&app)),
         Box::pin(holdfast_compliance::retention::run(&app)),
         raise_rules(&app.node)
+    );
+}
+
+/// The tasks that contact other systems. A rehearsal runs none of them.
+async fn contact_others(app: &AdminState) {
+    if app.is_rehearsal {
+        return;
+    }
+    tokio::join!(
+        outgoing::keep(app.app.clone()),
+        app.directories.keep(&app.group),
+        app.mailer.keep(&app.node, || app.notifier(None)),
+        app.syslog.keep(&app.node),
+        Box::pin(holdfast_admin::feed::keep(app)),
+        Box::pin(holdfast_admin::takeover::keep(app)),
     );
 }
 

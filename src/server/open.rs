@@ -84,7 +84,8 @@ impl Service {
         let (runtime, group) = pair.with_node(node.clone()).map_err(failed)?;
         let backups = open_backups(&options, (&node, &group), blobs.clone())?;
         let pair_thread = start_pair(runtime, &node, lone).await?;
-        let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined));
+        let (setup, started_with) =
+            (setup_link(&data, &node, alone)?, notices(&report, rejoined, options.is_rehearsal));
         let (site, admission, socket) = (options.dir.identity().site, admission(&options), options.dir.admin_socket());
         let (updates, gossip) = (updates(&options, (&node, &group, &backups)), Gossip::new(&group));
         let app = App::new(AppParts {
@@ -113,6 +114,7 @@ impl Service {
             reach,
             request_ids: RequestIds::new(),
             search: told.search,
+            is_rehearsal: options.is_rehearsal,
             stopping: CancellationToken::new(),
         });
         let app = AdminState::new(AdminParts {

@@ -14,6 +14,8 @@ use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
 
 /// What a server is started with.
 pub(crate) struct ServiceOptions {
+    /// The data directory is a rehearsal.
+    pub is_rehearsal: bool,
     /// The data directory.
     pub dir: DataDir,
     /// Its lock, held as long as the server runs: a second one on this directory is refused.

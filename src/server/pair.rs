@@ -7,7 +7,7 @@ use holdfast_api::App;
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_core::entry::Origin;
 use holdfast_replication::net::TcpNet;
-use holdfast_replication::{Face, Identity, PairOptions, Place, SwitchoverReason, level_held, settle};
+use holdfast_replication::{Face, Hooks, Identity, PairOptions, Place, SwitchoverReason, level_held, settle};
 use holdfast_services::realtime::{CloseReason, Hub};
 use holdfast_store::node::Execution;
 
@@ -51,7 +51,8 @@ pub(super) fn pair_options(
         net: Arc::new(TcpNet),
         tls: None,
         face: face.clone(),
-        hooks: options.pair.hooks.clone(),
+        // A hook would take the virtual address from the original.
+        hooks: if options.is_rehearsal { Hooks::default() } else { options.pair.hooks.clone() },
         close_sessions: Box::new(move || hub.close_all(CloseReason::NotActive)),
         on_fatal: Arc::new(stop_loudly),
     }

@@ -171,13 +171,14 @@ fn upkeep(app: &AdminState, data: &Path, site: u16) -> Upkeep {
 }
 
 /// Starts the tasks that have settings in the configuration file.
-fn spawn_configured(app: &AdminState) -> [JoinHandle<()>; 5] {
+fn spawn_configured(app: &AdminState) -> Vec<JoinHandle<()>> {
     let config = &app.insight.loaded.config;
-    [
+    let mut tasks = vec![
         tokio::spawn(holdfast_api::staleness::Staleness::keep(app.app.clone())),
         tokio::spawn(Upstream::keep(app.app.clone(), config.pair.pass_through)),
         tokio::spawn(app.files.clone().keep_cache(config.files.cache_mib.saturating_mul(1 << 20))),
-        tokio::spawn(app.sites.clone().run(config.sites.listen.clone())),
         tokio::spawn(app.calls.clone().run()),
-    ]
+    ];
+    tasks.extend((!app.is_rehearsal).then(|| tokio::spawn(app.sites.clone().run(config.sites.listen.clone()))));
+    tasks
 }

@@ -8,6 +8,9 @@ mod in_use;
 mod lost_pair;
 mod manual;
 mod messages;
+mod purpose;
+mod rehearsal;
+mod report;
 mod uploads;
 mod versions;
 

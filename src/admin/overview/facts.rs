@@ -221,6 +221,9 @@ impl Facts {
         found.extend(self.outside.iter().cloned());
         found.extend(self.of_scans());
         found.extend(self.started_with.iter().map(|notice| Finding::new(notice.code, sentence(&notice.text))));
+        if found.iter().any(|finding| finding.code == FindingCode::Rehearsal) {
+            found.retain(|finding| !finding.code.is_expected_in_rehearsal());
+        }
         found.sort_by_key(|finding| finding.code);
         found
     }

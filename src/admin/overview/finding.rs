@@ -28,7 +28,8 @@ pub(crate) enum FindingLevel {
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
-/// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
+/// Warning: `exposed` \[the active node\], `rehearsal`,
+/// `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
 /// `cluster_link_down` \[pairs of nodes\], `policy_differs`, `policy_left_behind` \[settings with their values and nodes, each\],
@@ -100,6 +101,8 @@ pub enum FindingCode {
     CaCertificateExpired,
     /// One node alone has the latest messages.
     Exposed,
+    /// This server is a restored copy that contacts no other system.
+    Rehearsal,
     /// The standby is not heard.
     StandbySilent,
     /// Nobody would take over by itself, for another reason.
@@ -320,6 +323,14 @@ impl FindingCode {
         )
     }
 
+    /// Whether a rehearsal causes it, or refuses what would end it.
+    pub(crate) const fn is_expected_in_rehearsal(self) -> bool {
+        matches!(
+            self,
+            Self::SitePaused | Self::RestoreStandby | Self::RestorePhones | Self::FeedBehind | Self::WebhooksFailing
+        )
+    }
+
     /// The code of an alarm of the backups.
     pub(crate) fn of_alarm(code: &str) -> Self {
         match code {
@@ -382,6 +393,16 @@ pub struct StartNotice {
     pub code: FindingCode,
     /// In words.
     pub text: String,
+}
+
+impl StartNotice {
+    /// The notice of a rehearsal.
+    #[must_use]
+    pub fn rehearsal() -> Self {
+        let text = "This server is a rehearsal: it writes to no backup target, and contacts no peer, site, mail server or webhook. \
+                    Nothing that is written here is kept. To replace the original, restore again with --replace-original.";
+        Self { code: FindingCode::Rehearsal, text: text.to_owned() }
+    }
 }
 
 #[cfg(test)]

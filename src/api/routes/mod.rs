@@ -17,6 +17,7 @@ use axum::routing::{get, post};
 use integrations::hooks;
 pub(crate) use integrations::hooks::PLACE as HOOKS;
 use notifications::topics;
+pub(crate) use notifications::topics::ROUTE as PHONE_TOPICS;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::App;

@@ -40,6 +40,7 @@ pub(crate) struct Client {
     pub(crate) text_bytes_max: usize,
     rules: Arc<AddressRules>,
     quirks: Arc<KnownQuirks>,
+    is_rehearsal: bool,
 }
 
 /// A model that a server offers.
@@ -53,7 +54,7 @@ pub(crate) struct ListedModel {
 impl Client {
     pub(crate) fn new(service: &Assistants, server: ModelServer) -> Result<Self, ViewError> {
         let (rules, quirks) = (outgoing::rules(service.view())?, service.shared.quirks.clone());
-        Ok(Self { server, text_bytes_max: STREAM_BYTES_MAX, rules, quirks })
+        Ok(Self { server, text_bytes_max: STREAM_BYTES_MAX, rules, quirks, is_rehearsal: service.app.is_rehearsal })
     }
 
     /// Vectors and quirks stay valid while this stays the same. It includes the URL because llama.cpp ignores the model's name.
@@ -80,6 +81,9 @@ impl Client {
     }
 
     async fn send(&self, path: &str, body: Option<Value>) -> Result<Incoming, Failure> {
+        if self.is_rehearsal {
+            return Err(Failure::new("model_rehearsal"));
+        }
         let mut request = Request::builder()
             .method(if body.is_some() { "POST" } else { "GET" })
             .header(header::CONTENT_TYPE, "application/json");

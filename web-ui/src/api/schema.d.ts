@@ -14998,7 +14998,7 @@ export interface components {
                  * @description The node's number from now on.
                  */
                 node: number;
-                /** @description What became of the configuration and the installed certificate, in English. */
+                /** @description What the admin should know, in English: the purpose, what was removed again, what is back, the configuration. */
                 notes?: string[];
                 /** @description The organisation. */
                 organisation: string;
@@ -15089,6 +15089,11 @@ export interface components {
             /** @description What the operator should know. */
             warnings: string[];
         };
+        /**
+         * @description What a restore is for.
+         * @enum {string}
+         */
+        RestorePurpose: "replacement" | "rehearsal";
         /** @description What came back. */
         RestoreReport: components["schemas"]["RestoreCounts"] & {
             /**
@@ -15136,7 +15141,7 @@ export interface components {
              * @description The node's number from now on.
              */
             node: number;
-            /** @description What became of the configuration and the installed certificate, in English. */
+            /** @description What the admin should know, in English: the purpose, what was removed again, what is back, the configuration. */
             notes?: string[];
             /** @description The organisation. */
             organisation: string;
@@ -15513,6 +15518,8 @@ export interface components {
              * @description How many of lower case, upper case, digits and other characters a new password needs. Absent: any.
              */
             password_classes?: number | null;
+            /** @description This server is a rehearsal: a restored copy that contacts no other system. Absent: no. */
+            rehearsal?: boolean;
             /** @description The server is set up. */
             set_up: boolean;
             /** @description The set-up link is locked after too many wrong tries. */
@@ -15535,6 +15542,7 @@ export interface components {
             key?: string | null;
             /** @description The organisation's name, typed by whoever means it. Looking needs none. */
             organisation?: string;
+            purpose?: null | components["schemas"]["RestorePurpose"];
             /** @description The fingerprint of who must have signed the backup; absent: this server, with the key of its own settings. */
             signer?: string | null;
             /** @description One of the server's backup targets, by its name. */
@@ -15686,6 +15694,7 @@ export interface components {
             key?: string | null;
             /** @description Where the backups are. */
             place: components["schemas"]["BackupPlaceWanted"];
+            purpose?: null | components["schemas"]["RestorePurpose"];
             /** @description The fingerprint of who must have signed the backup. */
             signer?: string | null;
             /**

@@ -13,7 +13,7 @@ use holdfast_backup::restore::desk::RestoreJob;
 use holdfast_backup::restore::first_run::FirstRun;
 use holdfast_backup::restore::in_use::{InUse, MayGoOn, check_places};
 use holdfast_backup::restore::loss::Loss;
-use holdfast_backup::restore::{RestoreError, RestoreOptions, RestoreReport};
+use holdfast_backup::restore::{Purpose, RestoreError, RestoreOptions, RestoreReport, returning};
 use holdfast_backup::target::{self, Patience, TargetError};
 use holdfast_base::input::time::shown;
 use holdfast_core::chat::forms;
@@ -67,6 +67,22 @@ pub(crate) struct Asked {
     /// The fingerprint of who must have signed the backup; absent: this server, with the key of its own settings.
     #[serde(default)]
     signer: Option<String>,
+    /// What the restore is for. Only a server that is a rehearsal accepts `rehearsal`, and stays one if this is absent. Any other then
+    /// backs up into a history of its own until an admin confirms the replacement.
+    #[serde(default)]
+    purpose: Option<Purpose>,
+}
+
+/// A rehearsal never takes the place of real data, and ends only when that is asked for.
+fn purpose_of(app: &App, asked: Option<Purpose>) -> Result<Option<Purpose>, ApiError> {
+    if asked == Some(Purpose::Rehearsal) && !app.is_rehearsal {
+        let title = "A rehearsal cannot replace the data of this server.";
+        let detail = "rehearse on another machine, or in another data directory, with `holdfast restore --rehearsal`";
+        return Err(ApiError::new(StatusCode::CONFLICT, "rehearsal_over_server", title)
+            .with_detail(detail)
+            .with_field("purpose"));
+    }
+    Ok(asked.or(app.is_rehearsal.then_some(Purpose::Rehearsal)))
 }
 
 /// What to restore, within the data directory of this server. Blocks, within a runtime.
@@ -145,6 +161,8 @@ pub(crate) async fn look(
     let moment = (to_time_ms.map_or(until, |at| at.min(until)), found.preview.index.unwrap_or(u64::MAX));
     let lost = app.look(move |app| Ok(Loss::since(&app.node, moment)?)).await?;
     found.preview.warnings.extend(warnings(&app, &found, &lost)?);
+    let returning = app.look(move |app| Ok(returning::warnings(app.node.projection(), moment.0)?)).await?;
+    found.preview.warnings.extend(returning);
     found.lost = Some(lost);
     Ok(axum::Json(found))
 }
@@ -186,6 +204,7 @@ pub(crate) async fn begin(
     Owner(caller): Owner,
     Json(asked): Json<Asked>,
 ) -> Result<(StatusCode, axum::Json<Job>), ApiError> {
+    let purpose = purpose_of(&app, asked.purpose)?;
     confirm(&app, &asked.organisation)?;
     may_go_on(&app)().map_err(|error| refused(&error))?;
     let (by, own, from) = (asked_by(&app, caller)?, app.backups.signer()?, app.clone());
@@ -202,7 +221,7 @@ pub(crate) async fn begin(
         in_use.by = by;
     }
     let moment = options.moment.clone();
-    let job = app.first_run.begin(options, app.stopping.child_token()).ok_or_else(running)?;
+    let job = app.first_run.begin_for(options, purpose, app.stopping.child_token()).ok_or_else(running)?;
     tracing::warn!(user, target = name, ?moment, "this server is being brought back to an earlier moment");
     Ok((StatusCode::ACCEPTED, axum::Json(job)))
 }

@@ -10,7 +10,7 @@ use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::desk::RestoreJob;
 use holdfast_backup::restore::first_run::FirstRun;
 use holdfast_backup::restore::loss::Loss;
-use holdfast_backup::restore::{self, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport};
+use holdfast_backup::restore::{self, Moment, Purpose, RestoreError, RestoreOptions, RestorePreview, RestoreReport};
 use holdfast_backup::service::Seen;
 use holdfast_backup::target::{self, Patience};
 use holdfast_core::rows::BackupPlace;
@@ -43,6 +43,9 @@ pub(crate) struct Asked {
     /// As it was at this time, Unix milliseconds.
     #[serde(default)]
     to_time_ms: Option<u64>,
+    /// What the restore is for. Absent: the server backs up into a history of its own until an admin confirms the replacement.
+    #[serde(default)]
+    purpose: Option<Purpose>,
 }
 
 /// What there is, and what would come back.
@@ -149,8 +152,9 @@ pub(crate) async fn begin(
     app.setup.check_from(&asked.token, client)?;
     let _turn = app.join_gate.enter().await?;
     let (first_run, cancel) = (app.first_run.clone(), app.stopping.child_token());
+    let purpose = asked.purpose;
     let options = blocking(move || options(&app, asked, Patience::default())).await?;
-    let job = first_run.begin(options, cancel).ok_or_else(running)?;
+    let job = first_run.begin_for(options, purpose, cancel).ok_or_else(running)?;
     Ok((StatusCode::ACCEPTED, axum::Json(job)))
 }
 

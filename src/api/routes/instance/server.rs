@@ -60,6 +60,10 @@ pub(crate) struct ServerInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     archives_private: bool,
+    /// This server is a rehearsal: a restored copy that contacts no other system. Absent: no.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    rehearsal: bool,
 }
 
 /// An OpenID provider.
@@ -100,6 +104,7 @@ pub(crate) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
         set_up,
         site: holdfast_core::sites::own(app.node.projection())?.map(|site| site.number),
         archives_private: holdfast_core::feed::archives_private(app.node.projection())?,
+        rehearsal: app.is_rehearsal,
         setup_locked: !set_up && app.setup.is_locked(),
         node: NodeInfo {
             role: app.node.role(),
