@@ -112,7 +112,12 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
       ) : token === null || isRebuilding ? (
         <SignIn server={server} onDone={enter} />
       ) : (
-        <SignedInGate key={`${token} ${currentSite()}`} server={server} inside={inside} onSites={onSites} />
+        <SignedInGate
+          key={`${token} ${currentSite()}`}
+          server={server}
+          inside={inside}
+          onSites={server.rehearsal ? undefined : onSites}
+        />
       )}
     </Suspense>
   );

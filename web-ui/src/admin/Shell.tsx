@@ -11,6 +11,7 @@ import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import { useFreshPage } from "../ui/fresh-page";
 import { useReloadGuard } from "../ui/new-version";
 import { lazyPart } from "../ui/part";
+import { RehearsalBanner } from "../ui/RehearsalBanner";
 import { useAccess } from "./access";
 import { usePageName } from "./address";
 import { mayOpen } from "./duties";
@@ -83,6 +84,7 @@ export function Shell() {
         <aside className="ad-side">{navigation}</aside>
       )}
       <main className="ad-main">
+        <RehearsalBanner />
         <Notices />
         {canChange ? null : <div className="hf-note">{t("console.read_only")}</div>}
         {mayOpen(me, page) ? <Outlet /> : <div className="hf-note">{t("refusals.duty_required")}</div>}

@@ -7,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import { useFind } from "../search/find";
 import { Trail } from "../search/Trail";
 import { heldSites } from "../sites/load";
+import { RehearsalBanner } from "../ui/RehearsalBanner";
 import { CallArea } from "../voice-calls/entries";
 import { BottomBar } from "./BottomBar";
 import { ConversationKeys } from "./ConversationKeys";
@@ -40,6 +41,7 @@ export function Shell() {
       <NavContext value={nav}>
         {pane ? null : <ConversationKeys />}
         <main className="ch-main ch-first">
+          <RehearsalBanner />
           <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
@@ -60,6 +62,7 @@ export function Shell() {
         {narrow ? null : <Sidebar />}
         {pane ? <Pane name={pane} /> : null}
         <div className="ch-main">
+          <RehearsalBanner />
           <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}

@@ -8,6 +8,7 @@ import { usePage } from "../chat/page";
 import { usePeople } from "../people/load";
 import { heldSites } from "../sites/load";
 import { useEarlyClick } from "../ui/later";
+import { RehearsalBanner } from "../ui/RehearsalBanner";
 import { CallArea } from "../voice-calls/entries";
 import { mayTakeFocus } from "./focus";
 import { listenToParent, tellParent } from "./parent";
@@ -31,6 +32,7 @@ export function EmbedShell() {
     <NavContext value={nav}>
       <div className="ch-shell">
         <div className="ch-main">
+          <RehearsalBanner />
           <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}

@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { LanguageChoice, ThemeChoice } from "../ui/choices";
 import mark from "../ui/mark.svg";
+import { RehearsalBanner } from "../ui/RehearsalBanner";
 
 export function Frame({
   title,
@@ -30,6 +31,7 @@ export function Frame({
         </span>
       </header>
       <main className="lg-card">
+        <RehearsalBanner />
         <h1>{title}</h1>
         {subtitle ? <p className="lg-sub">{subtitle}</p> : null}
         {children}

@@ -9,8 +9,9 @@ import type { SetupRestoreFound, SetupRestoreJob } from "../api/types";
 import { number, shortDate } from "../i18n/format";
 import { offerErrorTexts } from "../ui/error-text";
 import { KeyField } from "../ui/KeyField";
+import { type Purpose, PurposeChoice } from "../ui/PurposeChoice";
 import { isPlaceComplete, PLACE_KINDS, PlaceFields, type PlaceKind, type PlaceValues, placeOf } from "../ui/place";
-import { Refused } from "../ui/Refused";
+import { Refused, Said } from "../ui/Refused";
 import { megabytes, RestoreProgress } from "../ui/RestoreProgress";
 import { useFirstProblem } from "./account";
 import { Frame } from "./Frame";
@@ -39,7 +40,7 @@ export default function RestorePage({ token, onBack }: { token: string; onBack: 
         found={found}
         hasKey={key.trim() !== ""}
         onBack={() => setFound(null)}
-        onStart={async (backup) => setJob(await calls.setupRestore(asked(backup)))}
+        onStart={async (backup, purpose) => setJob(await calls.setupRestore({ ...asked(backup), purpose }))}
       />
     );
   }
@@ -130,7 +131,7 @@ function Review(props: {
   found: SetupRestoreFound;
   hasKey: boolean;
   onBack: () => void;
-  onStart: (backup: string) => Promise<void>;
+  onStart: (backup: string, purpose: Purpose | null) => Promise<void>;
 }) {
   const { t } = useTranslation();
   const id = useId();
@@ -138,7 +139,9 @@ function Review(props: {
   const usable = props.found.backups.filter((backup) => !backup.damaged).reverse();
   const damaged = props.found.backups.length - usable.length;
   const [backup, setBackup] = useState(preview.backup);
-  const { busy, error, submit } = useSubmit(() => props.onStart(backup));
+  const [purpose, setPurpose] = useState<Purpose | null>(null);
+  const warnings = preview.warnings.filter((text) => !text.startsWith("the restore needs the private key"));
+  const { busy, error, submit } = useSubmit(() => props.onStart(backup, purpose));
   const chosen = usable.find((one) => one.name === backup);
   const locked = (chosen?.encrypted ?? preview.encrypted) && !props.hasKey;
   return (
@@ -190,12 +193,20 @@ function Review(props: {
             {t("restore.needs_key")}
           </div>
         ) : null}
+        {warnings.length > 0 ? (
+          <div className="hf-note" data-tone="warn">
+            {t("purpose.warnings")}
+            <Said text={warnings.join("; ")} />
+          </div>
+        ) : null}
+        <div className="hf-note">{t("purpose.returns")}</div>
+        <PurposeChoice value={purpose} onChange={setPurpose} />
         <Refused error={error} />
         <div className="hf-row" data-end>
           <Button variant="subtle" onClick={props.onBack}>
             {t("common.back")}
           </Button>
-          <Button type="submit" loading={busy} disabled={locked}>
+          <Button type="submit" loading={busy} disabled={locked || !purpose}>
             {t("restore.start")}
           </Button>
         </div>

@@ -61,6 +61,7 @@ export const FINDINGS: Record<string, ActName> = {
   ca_certificate_expired: "security",
   // Somebody should do something soon.
   exposed: "pair",
+  rehearsal: "backups",
   standby_silent: "pair",
   no_automatic_failover: "pair",
   witness_silent: "pair",

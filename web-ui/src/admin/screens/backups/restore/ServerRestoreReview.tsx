@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ApiError, toApiError } from "../../../../api/errors";
 import { number, shortDate } from "../../../../i18n/format";
+import { type Purpose, PurposeChoice } from "../../../../ui/PurposeChoice";
 import { Refused, Said } from "../../../../ui/Refused";
 import { useAccess } from "../../../access";
 import { bytes, span } from "../../../format";
@@ -28,10 +29,13 @@ export function ServerRestoreReview({
   onBegun: (job: calls.RestoreJob) => void;
 }) {
   const { t } = useTranslation();
-  const { organisation } = useAccess().server;
+  const { organisation, rehearsal } = useAccess().server;
   const { preview, lost } = found;
   const status = useStatus().data;
   const [asking, setAsking] = useState(false);
+  const [purpose, setPurpose] = useState<Purpose | null>(null);
+  // A rehearsal never replaces real data.
+  const needsOtherServer = purpose === "rehearsal" && !rehearsal;
   const save = useBackupAct(() => calls.start({ kind: "backup", full: false }, asked.target));
   const saved = useJob(save.data?.jobs[0]?.id ?? null);
   const shownMs = Math.min(asked.to_time_ms ?? preview.until_ms, preview.until_ms);
@@ -42,7 +46,7 @@ export function ServerRestoreReview({
   const begin = async () => {
     // The newest backup may be another one by now: what was shown is meant.
     const until = asked.to_time_ms ? {} : { backup: preview.backup };
-    const job = await calls.restoreServer({ ...asked, ...until, organisation, ...(signer ? { signer } : {}) });
+    const job = await calls.restoreServer({ ...asked, ...until, organisation, purpose, ...(signer ? { signer } : {}) });
     setAsking(false);
     onBegun(job);
   };
@@ -101,11 +105,19 @@ export function ServerRestoreReview({
           <Said text={warnings.join("; ")} />
         </div>
       ) : null}
+      <Card>
+        <PurposeChoice value={purpose} onChange={setPurpose} />
+        {needsOtherServer ? (
+          <div className="hf-note" data-tone="warn" role="alert">
+            {t("purpose.other_server")}
+          </div>
+        ) : null}
+      </Card>
       <div className="hf-row">
         <Button variant="default" onClick={onBack}>
           {t("common.back")}
         </Button>
-        <Button color="red" onClick={() => setAsking(true)}>
+        <Button color="red" disabled={!purpose || needsOtherServer} onClick={() => setAsking(true)}>
           {t("backups.review.restore", { time: until })}
         </Button>
       </div>
