@@ -13,6 +13,7 @@ use holdfast_core::entry::{Digest, Origin};
 use holdfast_core::failover::Epoch;
 use holdfast_core::ids::{ChannelId, Hlc, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::machine::rules_in_force;
 use holdfast_core::pair;
 use holdfast_core::records::FORMAT_SAME_BYTES;
 use holdfast_core::refusal::RuleError;
@@ -379,7 +380,8 @@ fn note_restore(node: &Node, epoch: Epoch, note: NoteRestore, retention: Vec<Com
     };
     let log = || {
         // The rules of an older backup would sign this site's users out at every site, and refuse the retention list.
-        if !retention.is_empty() || holdfast_core::sites::own(view)?.is_some() {
+        // Before level 3 they also do not record the restore, which identifies its history.
+        if !retention.is_empty() || holdfast_core::sites::own(view)?.is_some() || rules_in_force(view)? < 3 {
             submit(Command::RaiseRules(RaiseRules { rules: RULES }))?;
         }
         submit(Command::NoteRestore(note))?;
