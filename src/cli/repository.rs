@@ -5,12 +5,15 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use holdfast_backup::target::{self, Target, TargetError, TargetSettings};
+use holdfast_backup::repository::Repository;
+use holdfast_backup::target::{self, HiddenFiles, Target, TargetError, TargetSettings, VersionChoice};
 use holdfast_base::input;
 use holdfast_core::rows::{DirectoryPlace, S3Place, Secret, SftpPlace, WebdavPlace};
 use serde::Deserialize;
 
 use super::CliError;
+use super::output::{complain, counted};
+use super::restore::time;
 use crate::limits::BACKUP_TARGET_FILE_BYTES_MAX;
 
 /// How a target is described, for the help of every command that takes one.
@@ -37,7 +40,16 @@ Secrets are read from separate files (paths are relative to the target file) or
 from environment variables, which take precedence: HOLDFAST_TARGET_SECRET,
 HOLDFAST_TARGET_PASSWORD, HOLDFAST_TARGET_PRIVATE_KEY. `secret`, `password`,
 `private_key` and `ca_pem` can also be set in the target file; keep it private
-in that case. With a private key, the password is its passphrase.";
+in that case. With a private key, the password is its passphrase.
+
+For virtual-hosted S3 addresses, begin the endpoint's host with the bucket's
+name: endpoint = \"https://holdfast.s3.lan\".
+
+Two more keys read backups that were deleted or overwritten in a versioned S3
+bucket. Nothing can be written or pruned with either.
+
+  include_deleted = true         # also read deleted files
+  as_of = \"2026-11-21 14:05\"     # read the bucket as it was at this time";
 
 /// Where a repository is.
 #[derive(Clone, Debug, Default, Args)]
@@ -58,7 +70,7 @@ impl Place {
 
     /// Opens it. Called within a tokio runtime.
     pub(super) fn open(&self) -> Result<Target, CliError> {
-        let settings = match (&self.from, &self.target_file) {
+        let (settings, choice) = match (&self.from, &self.target_file) {
             (Some(dir), _) => {
                 let path = std::path::absolute(dir).map_err(CliError::failed)?;
                 return Target::directory(&path).map_err(|error| failed(&error));
@@ -68,7 +80,16 @@ impl Place {
                 return Err(CliError::usage("specify the backup location: --from DIR, or --target-file FILE"));
             }
         };
-        target::open(&settings).map_err(|error| failed(&error))
+        let target = target::open(&settings).map_err(|error| failed(&error))?;
+        if choice == VersionChoice::default() {
+            report_hidden_backups(&target)?;
+            return Ok(target);
+        }
+        // Left in the file by mistake, it would hide every later backup.
+        if let Some(at_ms) = choice.as_of_ms {
+            complain(&format!("Reading the bucket as it was at {}, as the target file says.", time(at_ms)));
+        }
+        target.versions(choice).map_err(|error| failed(&error))
     }
 
     /// It, for people.
@@ -80,6 +101,48 @@ impl Place {
 
 fn failed(error: &TargetError) -> CliError {
     CliError::failed(format!("{error} ({})", error.code()))
+}
+
+/// Fails if a bucket only looks empty, and warns if it hides some of its newest backups.
+fn report_hidden_backups(target: &Target) -> Result<(), CliError> {
+    let looks_empty = || Repository::new(target.clone(), true).names().is_ok_and(|names| names.is_empty());
+    let advice = match target.hidden_files("manifests") {
+        Ok(Some(hidden)) if hidden.deleted + hidden.overwritten > 0 => hidden_advice(&hidden),
+        Err(TargetError::Denied { .. }) if looks_empty() => {
+            "if the bucket is versioned, deleted backups may still be there, but this key may not list versions. Use a \
+             key with s3:ListBucketVersions and s3:GetObjectVersion, and add `include_deleted = true` to the target file"
+                .to_owned()
+        }
+        // The command's own requests report what is wrong with the store.
+        _ => return Ok(()),
+    };
+    if looks_empty() {
+        return Err(CliError::failed(format!("there is no backup here (no_backups); {advice}")));
+    }
+    complain(&format!("Warning: {advice}"));
+    Ok(())
+}
+
+fn hidden_advice(hidden: &HiddenFiles) -> String {
+    let mut findings = Vec::new();
+    if let Some(at_ms) = hidden.deleted_ms {
+        let backups = counted(hidden.deleted as u64, "deleted backup");
+        findings.push(format!(
+            "{backups}, the last deleted at {}: add `include_deleted = true` to the target file",
+            time(at_ms)
+        ));
+    }
+    if let Some(at_ms) = hidden.overwritten_ms {
+        let backups = counted(hidden.overwritten as u64, "overwritten backup");
+        findings.push(format!(
+            "{backups}, the first overwritten at {}: add `as_of = \"TIME\"` with an earlier time to the target file",
+            time(at_ms)
+        ));
+    }
+    format!(
+        "the bucket has older versions of {}. Suspend any lifecycle rule that expires noncurrent versions now",
+        findings.join("; and of ")
+    )
 }
 
 /// What such a file says.
@@ -101,6 +164,9 @@ enum Described {
         secret_file: Option<PathBuf>,
         ca_pem: Option<String>,
         ca_file: Option<PathBuf>,
+        as_of: Option<String>,
+        #[serde(default)]
+        include_deleted: bool,
     },
     Webdav {
         url: String,
@@ -126,7 +192,7 @@ enum Described {
 }
 
 /// Reads the description of a target; `env` looks variables up.
-fn read(file: &Path, env: impl Fn(&str) -> Option<String>) -> Result<TargetSettings, CliError> {
+fn read(file: &Path, env: impl Fn(&str) -> Option<String>) -> Result<(TargetSettings, VersionChoice), CliError> {
     let text = text_of(file)?;
     let wrong = |line: Option<usize>, error: &toml::de::Error| {
         let at = line.map_or_else(String::new, |line| format!(", line {line}"));
@@ -139,7 +205,16 @@ fn read(file: &Path, env: impl Fn(&str) -> Option<String>) -> Result<TargetSetti
     let table: toml::Table = toml::from_str(&text).map_err(|error| wrong(line(&error), &error))?;
     let described = table.try_into().map_err(|error| wrong(None, &error))?;
     let folder = file.parent().unwrap_or(Path::new(""));
-    settings(described, &Texts { folder, env: &env })
+    let choice =
+        version_choice(&described).map_err(|why| CliError::usage(format!("{}, as_of: {why}", file.display())))?;
+    Ok((settings(described, &Texts { folder, env: &env })?, choice))
+}
+
+fn version_choice(described: &Described) -> Result<VersionChoice, String> {
+    let Described::S3 { as_of, include_deleted, .. } = described else { return Ok(VersionChoice::default()) };
+    let as_of = as_of.as_deref().map(input::time::moment).transpose()?;
+    let as_of_ms = as_of.map(|at| u64::try_from(at.as_millisecond()).unwrap_or(0));
+    Ok(VersionChoice { as_of_ms, include_deleted: *include_deleted })
 }
 
 /// Where texts come from that need not stand in the description.
@@ -177,7 +252,9 @@ fn settings(described: Described, texts: &Texts<'_>) -> Result<TargetSettings, C
             let path = std::path::absolute(texts.folder.join(path)).map_err(CliError::failed)?;
             TargetSettings::Directory(DirectoryPlace { path: path.to_string_lossy().into_owned() })
         }
-        Described::S3 { endpoint, bucket, region, prefix, access_key, secret, secret_file, ca_pem, ca_file } => {
+        Described::S3 {
+            endpoint, bucket, region, prefix, access_key, secret, secret_file, ca_pem, ca_file, ..
+        } => {
             let secret = texts.secret(SECRET, secret, secret_file.as_ref())?;
             let ca_pem = texts.given(ca_pem, ca_file.as_ref())?.unwrap_or_default();
             TargetSettings::S3(S3Place { endpoint, bucket, region, prefix, access_key, secret, ca_pem })
@@ -234,6 +311,7 @@ mod tests {
         std::fs::write(&file, text).unwrap();
         std::fs::write(place.path().join("secret.txt"), "from a file\n").unwrap();
         read(&file, |name| env.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned()))
+            .map(|read| read.0)
     }
 
     #[test]
@@ -259,6 +337,8 @@ mod tests {
             ("kind = \"ftp\"", "`ftp`"),
             ("endpoint = \"x\"", "`kind`"),
             ("kind = \"s3\"\nbucket = \"b\"\naccess_key = \"x\"", "`endpoint`"),
+            ("kind = \"s3\"\nendpoint = \"x\"\nbucket = \"b\"\naccess_key = \"x\"\nas_of = \"soon\"", "as_of"),
+            ("kind = \"webdav\"\nurl = \"x\"\ninclude_deleted = true", "`include_deleted`"),
             ("kind = \"webdav\"\nurl = \"x\"\nbucket = \"b\"", "`bucket`"),
             ("kind = \"webdav\"\nurl = \"x\"\npassword = hunter2", "line 3"),
             ("kind = \"webdav\"\nurl = \"x\"\npassword_file = \"none.txt\"", "none.txt"),

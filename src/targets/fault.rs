@@ -95,6 +95,13 @@ impl Fault {
         )
     }
 
+    /// Whether the store refuses path-style requests, in the words of Alibaba OSS, Tencent COS or Huawei OBS.
+    pub(super) fn demands_virtual_host(&self) -> bool {
+        const CODES: [&str; 3] =
+            ["SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired"];
+        matches!(self, Self::Refused { code, .. } if CODES.contains(&code.as_str()))
+    }
+
     /// As an error of opendal, in which [`Fault::within`] finds it again.
     pub(super) fn into_opendal(self) -> opendal::Error {
         let error = opendal::Error::new(ErrorKind::Unexpected, self.to_string());
@@ -130,6 +137,10 @@ impl Fault {
     pub(super) fn into_target(self, op: &'static str, path: &str) -> TargetError {
         let path = path.to_owned();
         let cause = self.to_string();
+        if self.demands_virtual_host() {
+            let advice = "put the bucket's name before the host of the endpoint, as in https://BUCKET.HOST";
+            return TargetError::BadSettings(format!("{cause}; {advice}"));
+        }
         match self {
             Self::Certificate { place, cause } => TargetError::Certificate { place, cause },
             Self::Authentication { .. } => TargetError::BadSettings(cause),
@@ -195,6 +206,7 @@ mod tests {
         assert_eq!(told(403, "SignatureDoesNotMatch"), "target_key_refused");
         assert_eq!(told(401, ""), "target_key_refused");
         assert_eq!(told(403, "AccessDenied"), "target_denied");
+        assert_eq!(told(403, "SecondLevelDomainForbidden"), "target_bad_settings");
         assert_eq!(told(403, ""), "target_denied");
         assert_eq!(told(507, ""), "target_full");
         assert_eq!(told(413, ""), "target_body_limit");

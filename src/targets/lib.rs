@@ -32,7 +32,7 @@ pub use fault::Patience;
 pub use filesystem::{is_same_disk, mount_of};
 pub use path::is_safe_path;
 pub use probe::{Finding, Level, Report};
-pub use s3::S3Settings;
+pub use s3::{HiddenFiles, S3Settings, VersionChoice};
 
 pub use sftp::SftpSettings;
 
@@ -40,7 +40,7 @@ pub use webdav::WebdavSettings;
 
 use crate::limits::{BACKUP_COPY_BYTES, BACKUP_NICE, BACKUP_PART_BYTES, BACKUP_PARTS_IN_FLIGHT, BACKUP_TARGET_THREADS};
 use folder::Folder;
-use s3::Bucket;
+use s3::{Bucket, BucketVersions};
 use sftp::{Sftp, SftpRead};
 use source::Pieces;
 use webdav::{Webdav, WebdavRead};
@@ -89,6 +89,7 @@ pub struct Target {
 enum Place {
     Directory { operator: Operator, folder: Folder },
     S3(Arc<Bucket>),
+    S3Versions(Arc<BucketVersions>),
     Webdav(Arc<Webdav>),
     Sftp(Arc<Sftp>),
 }
@@ -98,6 +99,7 @@ impl fmt::Debug for Target {
         match &self.place {
             Place::Directory { folder, .. } => write!(f, "Target({})", folder.path.display()),
             Place::S3(bucket) => write!(f, "Target({bucket:?})"),
+            Place::S3Versions(versions) => write!(f, "Target(versions of {:?})", versions.bucket),
             Place::Webdav(webdav) => write!(f, "Target({webdav:?})"),
             Place::Sftp(sftp) => write!(f, "Target({sftp:?})"),
         }
@@ -168,6 +170,33 @@ impl Target {
         self
     }
 
+    /// The same bucket with the chosen version of each file, also of deleted and overwritten ones. It can only be read.
+    ///
+    /// # Errors
+    /// [`TargetError::BadSettings`] when this is no S3 bucket.
+    pub fn versions(self, choice: VersionChoice) -> Result<Self, TargetError> {
+        let Place::S3(bucket) = self.place else {
+            return Err(TargetError::BadSettings("only an S3 bucket has object versions".to_owned()));
+        };
+        Ok(Self { place: Place::S3Versions(Arc::new(BucketVersions::new(bucket, choice))), ..self })
+    }
+
+    /// Whether it is the result of [`Self::versions`].
+    #[must_use]
+    pub const fn reads_versions(&self) -> bool {
+        matches!(self.place, Place::S3Versions(_))
+    }
+
+    /// What a versioned bucket hides under the folder `prefix`. `None`: this is no bucket, or it did not answer within seconds.
+    ///
+    /// # Errors
+    /// [`TargetError::Denied`] when the key may not list versions; [`TargetError`] when the store fails.
+    pub fn hidden_files(&self, prefix: &str) -> Result<Option<HiddenFiles>, TargetError> {
+        let (Place::S3(bucket), prefix) = (&self.place, checked(prefix)?) else { return Ok(None) };
+        let look = async { tokio::time::timeout(bucket.lookup_time, bucket.hidden_files(prefix)).await.ok() };
+        self.runtime.block_on(look).transpose().map_err(|error| versions_error(prefix, &error))
+    }
+
     /// Stores all of `source` under `path`, whole or not at all; gives the number of bytes. A file of that name is replaced.
     ///
     /// # Errors
@@ -177,6 +206,7 @@ impl Target {
         match &self.place {
             Place::Directory { folder, .. } => folder.put(self.waiting(), path, source),
             Place::S3(bucket) => self.put_to_store(bucket, path, &mut Pieces::new(source, BACKUP_PART_BYTES)),
+            Place::S3Versions(_) => Err(versions_are_read_only()),
             // What is sent as one piece is also sent again as one piece.
             Place::Webdav(webdav) => webdav.put(path, &mut Pieces::new(source, BACKUP_PART_BYTES)),
             Place::Sftp(sftp) => sftp.put(&self.runtime, path, &mut Pieces::new(source, BACKUP_COPY_BYTES)),
@@ -231,7 +261,7 @@ impl Target {
     /// [`std::io::Error`].
     pub fn open(&self, path: &str) -> Result<Box<dyn Read + Send>, TargetError> {
         let path = checked(path)?;
-        let bucket = match &self.place {
+        let (bucket, version) = match &self.place {
             Place::Directory { folder, .. } => {
                 let opened = folder.open(self.waiting(), path);
                 if matches!(opened, Err(TargetError::NotFound(_))) {
@@ -241,14 +271,20 @@ impl Target {
             }
             Place::Webdav(webdav) => return Ok(Box::new(WebdavRead::open(webdav, path)?)),
             Place::Sftp(sftp) => return Ok(Box::new(SftpRead::open(sftp, &self.runtime, path)?)),
-            Place::S3(bucket) => bucket,
+            Place::S3(bucket) => (bucket, None),
+            Place::S3Versions(versions) => {
+                let found = self.runtime.block_on(versions.find(path)).map_err(|error| versions_error(path, &error))?;
+                (&versions.bucket, Some(found.ok_or_else(|| TargetError::NotFound(path.to_owned()))?))
+            }
         };
         let failed = |e: &opendal::Error| TargetError::from_opendal("read", path, e);
         let operator = self.runtime.block_on(bucket.operator());
-        let length = self.runtime.block_on(operator.stat(path)).map_err(|e| failed(&e))?.content_length();
+        let version = version.map(|version| version.id);
+        let stat = operator.stat_options(path, options::StatOptions { version: version.clone(), ..Default::default() });
+        let length = self.runtime.block_on(stat).map_err(|e| failed(&e))?.content_length();
         let _within = self.runtime.enter();
         let operator = blocking::Operator::new(operator.clone()).map_err(|e| failed(&e))?;
-        let options = options::ReaderOptions { chunk: Some(BACKUP_PART_BYTES), ..Default::default() };
+        let options = options::ReaderOptions { version, chunk: Some(BACKUP_PART_BYTES), ..Default::default() };
         let reader = operator.reader_options(path, options).map_err(|e| failed(&e))?;
         Ok(Box::new(reader.into_std_read(..length).map_err(|e| failed(&e))?))
     }
@@ -262,6 +298,10 @@ impl Target {
         let operator = match &self.place {
             Place::Directory { operator, .. } => operator,
             Place::S3(bucket) => self.runtime.block_on(bucket.operator()),
+            Place::S3Versions(versions) => {
+                let found = self.runtime.block_on(versions.find(path)).map_err(|error| versions_error(path, &error))?;
+                return Ok(found.map(|version| version.file.size));
+            }
             Place::Webdav(webdav) => return webdav.size(path),
             Place::Sftp(sftp) => return sftp.size(&self.runtime, path),
         };
@@ -295,6 +335,9 @@ impl Target {
             Place::S3(bucket) => {
                 let listed = self.runtime.block_on(bucket.list(prefix));
                 listed.map_err(|error| TargetError::from_opendal("list", prefix, &error))?
+            }
+            Place::S3Versions(versions) => {
+                self.runtime.block_on(versions.list(prefix)).map_err(|error| versions_error(prefix, &error))?
             }
             Place::Webdav(webdav) => webdav.list(prefix)?,
             Place::Sftp(sftp) => sftp.list(&self.runtime, prefix)?,
@@ -351,6 +394,7 @@ impl Target {
             Place::S3(bucket) => {
                 self.runtime.block_on(async { bucket.operator().await.delete(path).await }).map_err(failed)
             }
+            Place::S3Versions(_) => Err(versions_are_read_only()),
             Place::Webdav(webdav) => webdav.remove(path),
             Place::Sftp(sftp) => sftp.remove(&self.runtime, path),
         }
@@ -381,6 +425,14 @@ fn stored(path: &str, metadata: &opendal::Metadata) -> Stored {
     let stored_ms = metadata.last_modified().map_or(0, |at| at.into_inner().as_millisecond());
     let stored_ms = u64::try_from(stored_ms).unwrap_or(0);
     Stored { path: path.to_owned(), size: metadata.content_length(), stored_ms }
+}
+
+fn versions_error(path: &str, error: &opendal::Error) -> TargetError {
+    TargetError::from_opendal("list the versions of", path, error)
+}
+
+fn versions_are_read_only() -> TargetError {
+    TargetError::ReadOnly { place: "an earlier state of a bucket".to_owned() }
 }
 
 fn checked(path: &str) -> Result<&str, TargetError> {

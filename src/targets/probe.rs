@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use super::folder::Folder;
+use super::s3::Bucket;
 use super::{Place, Target, TargetError, filesystem, unfinished_name};
 use crate::limits::BACKUP_PROBE_BYTES;
 
@@ -154,31 +155,67 @@ impl Target {
 
     /// Whether the target itself keeps what is append-only.
     fn try_to_remove(&self, path: &str) -> Finding {
-        let keeps = || Finding::good("append_only", "it refuses to remove the file, as an append-only target should");
-        match self.remove_anyway(path) {
-            Err(TargetError::Denied { .. } | TargetError::ReadOnly { .. } | TargetError::Protected { .. }) => keeps(),
-            // A failure is no refusal: the next time it may go well.
-            Err(error) => Finding::warning(
+        let finding = match &self.place {
+            Place::S3(bucket) => self.try_to_destroy(bucket, path),
+            _ => is_refused(self.remove_anyway(path)).map(|is_refused| if is_refused { kept() } else { removable() }),
+        };
+        // A failure is no refusal: the next time it may go well.
+        finding.unwrap_or_else(|error| {
+            Finding::warning(
                 "append_only_unknown",
                 format!("we remove nothing there, but whether the target would let us could not be found out: {error}"),
-            ),
-            Ok(()) => match self.remove_versions(path) {
-                Some(true) => keeps(),
-                Some(false) => Finding::warning(
-                    "append_only_not_enforced",
-                    "we remove nothing there, but with this key older versions can be removed: switch on object lock",
-                ),
-                None => Finding::warning(
-                    "append_only_not_enforced",
-                    "we remove nothing there, but the target lets this account remove files: take that right away",
-                ),
-            },
-        }
+            )
+        })
     }
 
-    /// Tries to remove what a versioned bucket kept of our file: whether that was refused; `None` when nothing was kept.
-    fn remove_versions(&self, path: &str) -> Option<bool> {
-        let Place::S3(bucket) = &self.place else { return None };
-        self.runtime.block_on(bucket.keeps_versions(PROBES, path))
+    /// Tries each way in which a key can destroy or hide a file of a bucket: delete it, overwrite it, delete its version.
+    fn try_to_destroy(&self, bucket: &Bucket, path: &str) -> Result<Finding, TargetError> {
+        let failed = |op, error| TargetError::from_opendal(op, path, &error);
+        let version = self.runtime.block_on(bucket.current_version(path)).map_err(|error| failed("look up", error))?;
+        let refuses_delete = is_refused(self.remove_anyway(path))?;
+        if refuses_delete && is_refused(self.put(path, &mut &b"overwritten"[..]).map(drop))? {
+            return Ok(kept());
+        }
+        let Some(version) = version else {
+            let text = "it refuses to remove the file, but this key can overwrite it, and the bucket keeps no older \
+                        version: switch on versioning or object lock";
+            return Ok(if refuses_delete { Finding::warning("append_only_overwritable", text) } else { removable() });
+        };
+        let is_protected = self.runtime.block_on(bucket.protects_version(path, version));
+        Ok(match (is_protected.map_err(|error| failed("remove a version of", error))?, refuses_delete) {
+            (false, _) => Finding::warning(
+                "append_only_not_enforced",
+                "we remove nothing there, but with this key older versions can be removed: switch on object lock",
+            ),
+            (true, false) => Finding::warning(
+                "append_only_hides",
+                "the bucket keeps the file's version, but this key can hide every backup behind delete markers: take \
+                 s3:DeleteObject away, and let no lifecycle rule expire noncurrent versions. \
+                 A target file with `include_deleted = true` reads hidden backups",
+            ),
+            (true, true) => Finding::good(
+                "append_only",
+                "it refuses to remove the file, and keeps the older version when the file is overwritten",
+            ),
+        })
     }
+}
+
+fn is_refused(outcome: Result<(), TargetError>) -> Result<bool, TargetError> {
+    match outcome {
+        Ok(()) => Ok(false),
+        Err(TargetError::Denied { .. } | TargetError::ReadOnly { .. } | TargetError::Protected { .. }) => Ok(true),
+        Err(error) => Err(error),
+    }
+}
+
+fn kept() -> Finding {
+    Finding::good("append_only", "it refuses to remove the file, as an append-only target should")
+}
+
+fn removable() -> Finding {
+    Finding::warning(
+        "append_only_not_enforced",
+        "we remove nothing there, but the target lets this account remove files: take that right away",
+    )
 }

@@ -105,7 +105,7 @@ async fn restored(file: &Path, data: &Path, (channel, username): (&str, &str)) {
 async fn from_a_bucket_whose_key_may_remove_nothing() {
     let store = Store::start();
     let settings = store.settings("keeper");
-    let place = json!({ "kind": "s3", "endpoint": settings.endpoint, "bucket": settings.bucket,
+    let place = json!({ "kind": "s3", "endpoint": settings.endpoint, "bucket": "locked",
         "prefix": settings.prefix, "access_key": settings.access_key, "secret": settings.secret });
     let secrets = vec![("secret.txt", format!("{}\n", settings.secret))];
     goes_and_comes_back(Remote { append_only: true, place, secrets }).await;

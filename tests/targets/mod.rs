@@ -4,6 +4,7 @@ mod alerts;
 mod common;
 mod cycle;
 mod faults;
+mod minio;
 mod odd;
 mod printed;
 mod probes;

@@ -35,11 +35,16 @@ fn an_append_only_bucket_has_to_keep_files_by_itself() {
     let _entered = runtime.enter();
     let loose = Target::s3(&store.settings("admin")).unwrap().append_only(true).probe(None);
     assert_eq!(codes(&loose, Level::Warning), ["append_only_not_enforced"], "{loose:#?}");
-    let by_rights = Target::s3(&store.settings("keeper")).unwrap().append_only(true).probe(None);
+    // Without versions, a key that may write can destroy a file by overwriting it.
+    let unversioned = Target::s3(&store.settings("keeper")).unwrap().append_only(true).probe(None);
+    assert_eq!(codes(&unversioned, Level::Warning), ["append_only_overwritable"], "{unversioned:#?}");
+    let probe_locked = |user: &str| {
+        let settings = S3Settings { bucket: "locked".to_owned(), ..store.settings(user) };
+        Target::s3(&settings).unwrap().append_only(true).probe(None)
+    };
+    let (by_rights, by_lock) = (probe_locked("keeper"), probe_locked("admin"));
     assert_eq!(codes(&by_rights, Level::Good), ["write", "read", "list", "append_only"], "{by_rights:#?}");
-    let locked = S3Settings { bucket: "locked".to_owned(), ..store.settings("admin") };
-    let locked = Target::s3(&locked).unwrap().append_only(true).probe(None);
-    assert_eq!(codes(&locked, Level::Good), ["write", "read", "list", "append_only"], "{locked:#?}");
+    assert_eq!(codes(&by_lock, Level::Warning), ["append_only_hides"], "{by_lock:#?}");
     // The other way round: rights are missing on a target that files are to be removed from.
     let kept = Target::s3(&store.settings("keeper")).unwrap().probe(None);
     assert_eq!(codes(&kept, Level::Bad), ["remove"], "{kept:#?}");

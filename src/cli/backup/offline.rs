@@ -3,6 +3,7 @@
 
 use holdfast_backup::repository::{Keep, PruneOptions, Repository, signers};
 use holdfast_backup::service::{JobOutcome, Seen, SeenDrill, pruned, verified};
+use holdfast_backup::target::Target;
 use holdfast_backup::{Progress, Watch};
 use jiff::tz::TimeZone;
 use parking_lot::Mutex;
@@ -19,10 +20,21 @@ fn with_repository<T>(
     place: &Place,
     work: impl FnOnce(&Repository, Watch<'_>) -> Result<T, CliError>,
 ) -> Result<T, CliError> {
+    with_target(place, |_| Ok(()), work)
+}
+
+/// The same, if its target passes `check`.
+fn with_target<T>(
+    place: &Place,
+    check: impl FnOnce(&Target) -> Result<(), CliError>,
+    work: impl FnOnce(&Repository, Watch<'_>) -> Result<T, CliError>,
+) -> Result<T, CliError> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(CliError::failed)?;
     let _entered = runtime.enter();
-    let repository = Repository::new(place.open()?, false);
+    let target = place.open()?;
+    check(&target)?;
+    let repository = Repository::new(target, false);
     if repository.names().map_err(CliError::failed)?.is_empty() {
         return Err(CliError::failed(format!("there are no backups in {}", place.shown())));
     }
@@ -73,7 +85,12 @@ pub(super) fn verify(place: &Place, backup: Option<&str>, output: &Output) -> Re
 pub(super) fn prune(place: &Place, (keep, dry_run): (Keep, bool), output: &Output) -> Result<(), CliError> {
     let zone = TimeZone::try_system().unwrap_or(TimeZone::UTC);
     let options = PruneOptions { keep, zone, now_ms: now_ms(), dry_run };
-    let report =
-        with_repository(place, |repository, watch| repository.prune(&options, watch).map_err(CliError::failed))?;
+    let is_writable = |target: &Target| {
+        let why = "older versions cannot be pruned: remove as_of and include_deleted from the target file";
+        if target.reads_versions() { Err(CliError::usage(why)) } else { Ok(()) }
+    };
+    let report = with_target(place, is_writable, |repository, watch| {
+        repository.prune(&options, watch).map_err(CliError::failed)
+    })?;
     show(&pruned(&report), output)
 }

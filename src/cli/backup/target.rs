@@ -68,7 +68,7 @@ struct AddArgs {
     /// A directory on the machine that runs the backup: a disk, mounted share or USB drive
     #[arg(long, value_name = "PATH")]
     directory: Option<String>,
-    /// The URL of an S3-compatible store
+    /// The URL of an S3-compatible store: `https://HOST`, or `https://BUCKET.HOST` for virtual-hosted addresses
     #[arg(long, value_name = "URL", requires = "bucket")]
     s3: Option<String>,
     /// The URL of a folder on a WebDAV server

@@ -1,6 +1,9 @@
-//! A bucket of an S3-compatible store, by opendal's service. Path style, one endpoint, the given keys and nothing else: must
+//! A bucket of an S3-compatible store, by opendal's service. One endpoint, the given keys and nothing else: must
 //! never look for keys, regions or endpoints anywhere, neither in files nor in the environment nor on the network. Nor may it
 //! follow a listing that never ends.
+
+mod address;
+mod versions;
 
 use std::fmt;
 use std::time::Duration;
@@ -8,22 +11,22 @@ use std::time::Duration;
 use futures_util::TryStreamExt;
 use opendal::layers::RetryLayer;
 use opendal::options::{DeleteOptions, ListOptions};
-use opendal::{EntryMode, HttpTransporter, OperationContext, Operator, services};
+use opendal::{EntryMode, HttpTransport, HttpTransporter, OperationContext, Operator, services};
 use tokio::sync::OnceCell;
 use tokio::time::timeout;
 
 use super::fault::{Fault, Patience};
 use super::http::{Dialect, HttpClient};
 use super::{Stored, TargetError, stored};
-use crate::limits::BACKUP_RETRY_FIRST_MS;
-
-/// Entries among which the old version of one file is looked for: a store that ignores what is asked may tell of everything.
-const VERSIONS_LOOKED_AT_MAX: usize = 10_000;
+use crate::limits::{BACKUP_RETRY_FIRST_MS, BACKUP_TEST_TIMEOUT_SECONDS};
+use address::{Candidates, Style, VirtualHost, protect_host};
+pub(super) use versions::BucketVersions;
+pub use versions::{HiddenFiles, VersionChoice};
 
 /// Where a bucket is, and who we are there.
 #[derive(Clone, Default)]
 pub struct S3Settings {
-    /// The store's URL, `https://` or `http://`.
+    /// The store's URL, `https://` or `http://`. Its host may be the bucket's virtual host, `BUCKET.store.example`.
     pub endpoint: String,
     /// The bucket. It has to be there.
     pub bucket: String,
@@ -48,7 +51,8 @@ impl fmt::Debug for S3Settings {
     }
 }
 
-/// The bucket at one host.
+/// The bucket in one style of address.
+#[derive(Clone)]
 struct Endpoint {
     /// opendal's view of it.
     operator: Operator,
@@ -57,6 +61,17 @@ struct Endpoint {
 }
 
 impl Endpoint {
+    fn new(
+        builder: impl Fn() -> services::S3,
+        transport: impl HttpTransport + Clone,
+        patience: &Patience,
+    ) -> Result<Self, TargetError> {
+        Ok(Self {
+            with_old_lists: remote(builder().disable_list_objects_v2(), transport.clone(), patience)?,
+            operator: remote(builder(), transport, patience)?,
+        })
+    }
+
     /// Whether it has files. An error also if a listed file is not there: the store then takes the bucket in the path for a folder.
     async fn has_files(&self) -> opendal::Result<bool> {
         let mut lister =
@@ -72,13 +87,16 @@ impl Endpoint {
 
 /// The bucket.
 pub(super) struct Bucket {
+    /// In path style. It is used unless another style is detected.
     written: Endpoint,
-    /// The same server with a `Host` header that lacks the leading `BUCKET.`. Release 0.1.0 sent that one, and 0.2.0 the other.
-    parent: Option<Endpoint>,
-    uses_parent: OnceCell<bool>,
+    /// If the host begins with the bucket's name.
+    candidates: Option<Candidates>,
+    style: OnceCell<Style>,
     place: String,
     /// For one page of a listing, with all tries.
     page_time: Duration,
+    /// For a look at versions that nobody asked for: a store that does not know them may list for ever.
+    pub(super) lookup_time: Duration,
     shown: String,
 }
 
@@ -112,41 +130,34 @@ impl Bucket {
                 .disable_config_load()
                 .disable_ec2_metadata()
         };
-        let at = |url: &str| {
-            Ok::<_, TargetError>(Endpoint {
-                with_old_lists: remote(builder(url).disable_list_objects_v2(), client.clone(), &settings.patience)?,
-                operator: remote(builder(url), client.clone(), &settings.patience)?,
-            })
-        };
-        let protected = protect_host(endpoint, &settings.bucket);
+        let (patience, protected) = (&settings.patience, protect_host(endpoint, &settings.bucket));
+        let written = Endpoint::new(|| builder(&protected), client.clone(), patience)?;
+        let candidates = endpoint.contains(&format!("//{}.", settings.bucket)).then(|| {
+            let host = VirtualHost { client: client.clone(), bucket: settings.bucket.clone() };
+            Candidates {
+                path: (protected != endpoint).then(|| written.clone()),
+                virtual_hosted: Endpoint::new(|| builder(endpoint).enable_virtual_host_style(), host, patience).ok(),
+                parent_path: Endpoint::new(|| builder(endpoint), client.clone(), patience).ok(),
+            }
+        });
         // Beside the time for each try there are the pauses between them.
         let tries = u32::try_from(settings.patience.retries).unwrap_or(u32::MAX).saturating_add(2).saturating_mul(3);
         Ok(Self {
             place: client.place(),
-            written: at(&protected)?,
-            parent: (protected != endpoint).then(|| at(endpoint).ok()).flatten(),
-            uses_parent: OnceCell::new(),
+            written,
+            candidates,
+            style: OnceCell::new(),
+            lookup_time: Duration::from_secs(BACKUP_TEST_TIMEOUT_SECONDS),
             page_time: settings.patience.timeout.saturating_mul(tries),
             shown: format!("{settings:?}"),
         })
     }
 
-    /// The host as it is written, unless only its parent has the bucket. While neither answers, the choice stays open.
+    /// The bucket in the style that its server understands.
     async fn endpoint(&self) -> &Endpoint {
-        let Some(parent) = &self.parent else { return &self.written };
-        let choose = || async {
-            let is_virtual = match timeout(self.page_time, self.written.has_files()).await {
-                Ok(Ok(_)) => return Ok(false),
-                // If the bucket has a folder of its own name, a virtual host answers with that instead of a listing.
-                Ok(Err(error)) => error.kind() == opendal::ErrorKind::NotFound || Fault::within(&error).is_none(),
-                Err(_) => false,
-            };
-            match timeout(self.page_time, parent.has_files()).await {
-                Ok(Ok(has_files)) if has_files || is_virtual => Ok(true),
-                _ => Err(()),
-            }
-        };
-        if self.uses_parent.get_or_try_init(choose).await == Ok(&true) { parent } else { &self.written }
+        let Some(candidates) = &self.candidates else { return &self.written };
+        let style = self.style.get_or_try_init(|| async { candidates.detect(self.page_time).await.ok_or(()) }).await;
+        style.ok().and_then(|style| candidates.get(*style)).unwrap_or(&self.written)
     }
 
     pub(super) async fn operator(&self) -> &Operator {
@@ -197,31 +208,23 @@ impl Bucket {
         }
     }
 
-    /// Tries to remove what a versioned bucket kept of a file in `folder`: whether that was refused; `None` when nothing was kept.
-    pub(super) async fn keeps_versions(&self, folder: &str, path: &str) -> Option<bool> {
-        let operator = self.operator().await;
-        let look = async {
-            let all = ListOptions { versions: true, recursive: true, ..Default::default() };
-            let mut lister = operator.lister_options(&format!("{folder}/"), all).await.ok()?;
-            for _ in 0..VERSIONS_LOOKED_AT_MAX {
-                let entry = lister.try_next().await.ok()??;
-                if entry.path() == path && !entry.metadata().is_deleted() {
-                    return Some(entry.metadata().version()?.to_owned());
-                }
-            }
-            None
-        };
-        let version = timeout(self.page_time, look).await.ok()??;
+    /// Tries to remove one version of a file for good. Returns whether the store refused.
+    pub(super) async fn protects_version(&self, path: &str, version: String) -> opendal::Result<bool> {
         let options = DeleteOptions { version: Some(version), ..Default::default() };
-        let removed = operator.delete_options(path, options).await;
-        // A failure is no refusal.
-        let refused = |error| matches!(Fault::within(error), Some(Fault::Refused { status: 400..=499, .. }));
-        Some(removed.as_ref().is_err_and(refused))
+        match self.operator().await.delete_options(path, options).await {
+            Ok(()) => Ok(false),
+            Err(error) if matches!(Fault::within(&error), Some(Fault::Refused { status: 400..=499, .. })) => Ok(true),
+            Err(error) => Err(error),
+        }
     }
 }
 
 /// An operator over our own transport, which knows timeouts itself: what is left is to try again.
-fn remote(builder: impl opendal::Builder, client: HttpClient, patience: &Patience) -> Result<Operator, TargetError> {
+fn remote(
+    builder: impl opendal::Builder,
+    client: impl HttpTransport,
+    patience: &Patience,
+) -> Result<Operator, TargetError> {
     let retrying = RetryLayer::new()
         .with_max_times(patience.retries)
         .with_min_delay(Duration::from_millis(BACKUP_RETRY_FIRST_MS))
@@ -229,16 +232,6 @@ fn remote(builder: impl opendal::Builder, client: HttpClient, patience: &Patienc
     let operator = Operator::new(builder).map_err(|e| TargetError::BadSettings(e.to_string()))?;
     let context = OperationContext::new().with_http_transport(HttpTransporter::new(client));
     Ok(operator.with_context(context).layer(retrying))
-}
-
-/// opendal removes a leading `BUCKET.` from the endpoint's host. That is right for a provider's virtual-hosted address, such as
-/// `backup.s3.amazonaws.com`, but not for a store named `backup.example.lan`. Percent-encoding the dot hides it from that step; opendal
-/// then parses the URL, which decodes it.
-fn protect_host(endpoint: &str, bucket: &str) -> String {
-    const PROVIDER_LABELS: [&str; 5] = ["s3", "oss", "cos", "obs", "tos"];
-    let Some((scheme, rest)) = endpoint.split_once(&format!("//{bucket}.")) else { return endpoint.to_owned() };
-    let label = rest.split(['.', '-', ':']).next().unwrap_or_default();
-    if PROVIDER_LABELS.contains(&label) { endpoint.to_owned() } else { format!("{scheme}//{bucket}%2E{rest}") }
 }
 
 #[cfg(test)]
@@ -293,6 +286,47 @@ mod tests {
                 Bucket::new(&settings).unwrap().list("manifests").await.unwrap().first().map(|file| file.size),
                 found
             );
+        }
+    }
+
+    /// Answers the listing at `/` with `root`, and every other request with `other`.
+    fn serve_root(listener: &TcpListener, root: (u16, &str), other: (u16, &str)) {
+        for mut stream in listener.incoming().flatten() {
+            let head = Vec::from_iter(
+                BufReader::new(&stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()),
+            );
+            let (status, body) = if head[0].starts_with("GET /?") { root } else { other };
+            write!(stream, "HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}", body.len())
+                .unwrap();
+        }
+    }
+
+    #[tokio::test]
+    async fn a_virtual_host_is_used_only_with_proof() {
+        let own = (200, "<ListBucketResult><Name>127</Name><IsTruncated>false</IsTruncated></ListBucketResult>");
+        let foreign = (200, "<ListBucketResult><Name>other</Name><IsTruncated>false</IsTruncated></ListBucketResult>");
+        let buckets = (200, "<ListAllMyBucketsResult><Bucket><Name>127</Name></Bucket></ListAllMyBucketsResult>");
+        let denied = (403, "<Error><Code>AccessDenied</Code></Error>");
+        let no_paths = (403, "<Error><Code>SecondLevelDomainForbidden</Code></Error>");
+        for (root, other, style) in [
+            (own, denied, Some(Style::VirtualHosted)),
+            (denied, no_paths, Some(Style::VirtualHosted)),
+            (foreign, denied, None),
+            (buckets, denied, None),
+            (buckets, own, Some(Style::Path)),
+        ] {
+            let listener = TcpListener::bind("127.127.0.1:0").unwrap();
+            let settings = S3Settings {
+                endpoint: format!("http://{}", listener.local_addr().unwrap()),
+                bucket: "127".to_owned(),
+                access_key: "key".to_owned(),
+                secret: "secret".to_owned(),
+                ..S3Settings::default()
+            };
+            std::thread::spawn(move || serve_root(&listener, root, other));
+            let bucket = Bucket::new(&settings).unwrap();
+            bucket.endpoint().await;
+            assert_eq!(bucket.style.get().copied(), style, "{root:?} {other:?}");
         }
     }
 
