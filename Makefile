@@ -24,15 +24,15 @@ LISTEN ?= 127.0.0.1:8443
 SECONDS_EACH ?= 10
 ROUNDS ?= 5000
 SEEDS ?= 5000
-# The commits of the releases that pairs are upgraded from.
-override RELEASED := $(or $(RELEASED),2293e47 7c467da8)
+# The commits of the releases that pairs are upgraded from, the newest last.
+override RELEASED := $(or $(RELEASED),2293e47 7c467da8 8a759823)
 
-# A CI run takes one turn of each list, by the date of its commit. Five hours each, so that no time of day always gets the same.
-THIRDS := 1 2 3
-SHARES := 1 2 3 4 5 6 7 8 9 10 11 12
-INTEGRATION_TURNS := $(THIRDS:%=test-integration-%) test-sdk
-SLOW_TURNS := $(SHARES:%=test-share-%) $(RELEASED:%=upgrade-from-%)
-turn_of = $(word $(shell echo $$(($$(git log -1 --format=%at 2>/dev/null || date +%s) / 18000 % $(words $(1)) + 1))),$(1))
+# What CI runs in rotation. tests/tools/ci_plan.py chooses by the commit.
+INTEGRATION_TURNS := $(addprefix test-integration-,1 2 3 4 5 6)
+SLOW_TURNS := $(addprefix test-share-,1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16)
+UPGRADE_TURNS := $(RELEASED:%=upgrade-from-%)
+CI_PLAN := python3 -B tests/tools/ci_plan.py
+SHORT_RUNS := HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60
 
 NEXTEST_VERSION := 0.9.143
 NEXTEST := tests/tools/nextest.sh
@@ -47,7 +47,7 @@ PROCEDURE_SEEDS := cluster-join-again:24 pair-join-again:10 cluster-truncate-log
 PROCEDURES := tests/procedures/run.py "$(or $(HOLDFAST),$(DEV_BINARY))" --logs $(TARGET_PATH)/procedures
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
-.PHONY: $(PACKAGE_GROUPS) $(INTEGRATION_TURNS) $(SLOW_TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
+.PHONY: $(PACKAGE_GROUPS) $(INTEGRATION_TURNS) $(SLOW_TURNS) $(UPGRADE_TURNS) $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
 
 ##@ Build and run
 
@@ -131,18 +131,23 @@ test-one: ui nextest ## Run the Rust tests whose names contain T, or that match 
 	$(if $(T)$(E),,$(error name the tests, as in: make test-one T=api::threads))
 	$(NEXTEST) default $(if $(E),-E '$(value E)') $(T)
 
-check-tiers: ui nextest ## Check that every test is in exactly one tier
+check-tiers: ui nextest ## Check that every test is in exactly one tier, and how CI chooses among them
 	tests/tools/check_tiers.py
+	python3 -B tests/tools/ci_plan_test.py
+	$(CI_PLAN) check
 
-upgrade-test: $(if $(HOLDFAST_OLD_BINARY),upgrade-from-binary,$(RELEASED:%=upgrade-from-%)) ## Upgrade pairs from each release (RELEASED, or HOLDFAST_OLD_BINARY)
+check-fuzz: ## Check that the fuzz targets compile (needs a C++ compiler)
+	cargo check --locked --manifest-path tests/fuzz/Cargo.toml --target-dir $(TARGET_DIR)/fuzz/check
+
+upgrade-test: $(if $(HOLDFAST_OLD_BINARY),upgrade-from-binary,$(UPGRADE_TURNS)) ## Upgrade pairs from each release (RELEASED, or HOLDFAST_OLD_BINARY)
 
 ##@ Test as root (installs Debian packages)
 
 test-full: root test-packages ## Run every tier except the release tier
-	@$(STAGES) --keep-going test check-tiers test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
+	@$(STAGES) --keep-going test check-tiers check-fuzz test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
 
 test-ci: root test-packages ## Run the tests that CI adds to the quick tier
-	@$(STAGES) test-scenarios test-turn
+	@$(STAGES) test-scenarios test-changed test-turn
 
 test-integration: root test-packages ui nextest ## Run the Rust tests of the integration tier
 	$(NEXTEST) integration
@@ -164,8 +169,11 @@ test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network
 test-follower: root ui nextest ## Run the API tests against a follower in a cluster of three
 	HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) follower
 
+test-changed: root test-packages ui nextest ## Run CI's five core tests, and a sample of the suites of recently changed crates
+	$(SHORT_RUNS) $(CI_PLAN) run
+
 test-turn: ## Run the share of the rotating tiers that CI runs for this commit
-	@$(STAGES) $(or $(TURN),$(call turn_of,$(INTEGRATION_TURNS)) $(call turn_of,$(SLOW_TURNS)))
+	@$(STAGES) $(or $(TURN),$$($(CI_PLAN) turns --integration $(INTEGRATION_TURNS) --slow $(SLOW_TURNS) --upgrades $(UPGRADE_TURNS)))
 
 test-cluster: root ui nextest network chromium balancers ## Test clusters under partitions, disk faults, rebalancing and updates
 	$(NEXTEST) cluster
@@ -322,14 +330,14 @@ test-unprivileged: nextest
 test-scenarios:
 	@$(if $(ALREADY_BUILT),HOLDFAST=$(DEV_BINARY)) $(STAGES) test-assistants test-procedures
 
-$(THIRDS:%=test-integration-%): test-integration-%: root test-packages ui nextest
-	HOLDFAST_CRASH_ROUNDS=30 HOLDFAST_SIM_SEEDS=60 $(NEXTEST) integration --partition count:$*/$(words $(THIRDS))
+$(INTEGRATION_TURNS): test-integration-%: root test-packages ui nextest
+	$(SHORT_RUNS) $(NEXTEST) integration --partition count:$*/$(words $(INTEGRATION_TURNS))
 
-$(SHARES:%=test-share-%): test-share-%: root test-packages ui nextest
-	$(NEXTEST) slow --partition count:$*/$(words $(SHARES))
-	HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) follower --partition count:$*/$(words $(SHARES))
+$(SLOW_TURNS): test-share-%: root test-packages ui nextest
+	$(NEXTEST) slow --partition count:$*/$(words $(SLOW_TURNS))
+	HOLDFAST_TEST_FOLLOWER=1 $(NEXTEST) follower --partition count:$*/$(words $(SLOW_TURNS))
 
-$(RELEASED:%=upgrade-from-%): upgrade-from-%: $(TARGET_DIR)/released/holdfast-%
+$(UPGRADE_TURNS): upgrade-from-%: $(TARGET_DIR)/released/holdfast-%
 	@$(MAKE) --no-print-directory upgrade-from-binary HOLDFAST_OLD_BINARY=$<
 
 upgrade-from-binary: ui nextest
