@@ -247,3 +247,5 @@ use holdfast::version::{BUILD as _, Build as _};
 mod limits;
 mod v0_2;
 mod v0_2_limits;
+mod v0_3;
+mod v0_3_limits;
