@@ -126,6 +126,8 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
             for (key, value) in old.iter().filter(|(key, _)| !VOLATILE.contains(&key.as_str())) {
                 match new.get(key) {
                     None => found.push(format!("{at}.{key} is gone")),
+                    // It belongs to `pos`, and each start begins another.
+                    Some(_) if key == "history" && at.ends_with(" /channels") => {}
                     // Corrected in 0.2: the audit log showed these of a private channel to non-members.
                     Some(now)
                         if now == ""

@@ -131,7 +131,8 @@ pub(crate) async fn change_what_is_there(owner: &Owner) {
     owner.api.patch("/settings", version(&settings_now), json!({"edit_window_seconds": 0})).await.expect(200);
     for user in items(owner.api.get("/users").await.expect(200)) {
         let path = format!("/users/{}", user["id"].as_str().unwrap());
-        owner.api.patch(&path, version(&user), json!({"display_name": unique("又")})).await.expect(200);
+        let renamed = owner.api.patch(&path, version(&user), json!({"display_name": unique("又")})).await;
+        assert!(renamed.status == 200 || renamed.json()["code"] == "user_erased", "{renamed}");
     }
     for entry in items(owner.api.get("/channels").await.expect(200)) {
         let (channel, id) = (&entry["channel"], entry["channel"]["id"].as_str().unwrap());

@@ -9,7 +9,7 @@ use holdfast::core::command::Envelope;
 use holdfast::core::keys::Key;
 
 /// The versions that left fixtures: the level of their commands, and the format of their rows. 0.0 is the preview that came before 0.1.0.
-const VERSIONS: &[(&str, u32, u32)] = &[("0.0", 3, 2), ("0.1", 4, 3), ("0.2", 5, 4)];
+const VERSIONS: &[(&str, u32, u32)] = &[("0.0", 3, 2), ("0.1", 4, 3), ("0.2", 5, 4), ("0.3", 6, 5)];
 
 /// What a version can write, by the first version that writes it.
 type Known = &'static [(&'static str, &'static [&'static str])];
@@ -296,7 +296,7 @@ fn every_act_of_the_rules_is_in_the_list() {
 }
 
 /// What the fixtures lack, because it takes a directory server, a mail server, a signed update or days of waiting. The bytes of these commands
-/// and rows are pinned in `commands-v1.txt`, `rows-v3.txt` and `rows-v4.txt`.
+/// and rows are pinned in `commands-v1.txt`, and the files `rows-v3.txt` to `rows-v5.txt`.
 pub(crate) fn is_left_out(name: &str) -> bool {
     let commands = [
         "set_directory",
@@ -306,10 +306,19 @@ pub(crate) fn is_left_out(name: &str) -> bool {
         "note_mail",
         "note_update",
         "raise_rules",
+        "build_indexes",
+        "sync_user_group",
     ];
-    let rows = ["directories", "identities", "links", "mailed", "rollout"];
+    let rows = ["directories", "identities", "links", "mailed", "rollout", "user_group_links"];
     // These exist only while work is in progress, after messages have arrived out of order, or in tests.
     let rare_rows = ["site_indexing", "questions", "stray_messages", "probes"];
-    let is_act = name.starts_with("directory.") || name.starts_with("update.") || name == "outgoing.give_up";
-    is_act || commands.contains(&name) || rows.contains(&name) || rare_rows.contains(&name)
+    let passing_rows =
+        ["erasure_tasks", "import_site", "importing", "purges_due", "evictions", "zone_exits", "live_calls"];
+    // Only long conversations have these.
+    let index_rows = ["thread_readers", "user_mentions"];
+    // With the settings behind these, a fixture would sign its users out as it ages, or refuse its owner.
+    let restricting_rows = ["separation", "session_activity", "last_uses"];
+    let acts = ["outgoing.give_up", "user_group.sync", "user.disable_unused"];
+    let lists: [&[&str]; 7] = [&commands, &rows, &rare_rows, &passing_rows, &index_rows, &restricting_rows, &acts];
+    name.starts_with("directory.") || name.starts_with("update.") || lists.iter().any(|list| list.contains(&name))
 }

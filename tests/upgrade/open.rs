@@ -22,11 +22,16 @@ const FIXTURES: [&str; 5] = ["whole", "trimmed", "restored", "pair", "salvaged"]
 /// Those that came with 0.2: a node of a cluster, and a site with apps, assistants and the change feed. Their logs are too short for
 /// a state hash.
 const FIXTURES_0_2: [&str; 2] = ["cluster", "site"];
+/// The one that came with 0.3: a server with polls, user groups, imported history, holds and duties. Its log is short too.
+const FIXTURES_0_3: [&str; 1] = ["compliance"];
 
 /// The fixtures that a version must have.
 fn fixtures(version: &str) -> Vec<&'static str> {
-    let later: &[&str] = if ["0.0", "0.1"].contains(&version) { &[] } else { &FIXTURES_0_2 };
-    [&FIXTURES, later].concat()
+    match version {
+        "0.0" | "0.1" => FIXTURES.to_vec(),
+        "0.2" => [&FIXTURES[..], &FIXTURES_0_2].concat(),
+        _ => [&FIXTURES[..], &FIXTURES_0_2, &FIXTURES_0_3].concat(),
+    }
 }
 
 /// Adds what a version has not left yet, with its program.
@@ -147,8 +152,9 @@ impl Case {
         let server = serve(&data, self.name).await;
         self.compare(&server).await;
         let owner = self.owner(&server).await;
-        // The other member of a pair or cluster has not been updated.
-        if !["pair", "salvaged", "cluster"].contains(&self.name) {
+        // The other member of a pair or cluster has not been updated. Since 0.3, the indexes are there from the start.
+        let lacks_indexes = ["0.0", "0.1", "0.2"].contains(&self.version.as_str());
+        if lacks_indexes && !["pair", "salvaged", "cluster"].contains(&self.name) {
             until_indexed(&owner).await;
             self.compare(&server).await;
         }
@@ -229,6 +235,11 @@ async fn a_node_of_a_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_server_with_polls_imported_history_holds_and_duties() {
+    opens("compliance").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_site_with_apps_assistants_and_the_change_feed() {
     complete("site").await;
     for case in Case::all("site") {
@@ -305,10 +316,10 @@ fn the_fixtures_hold_everything_that_their_version_could_write() {
             let case = Case::new(name, version.clone());
             let contents = contents(&case.data("data"));
             assert!(
-                contents.state_hashes > 0 || FIXTURES_0_2.contains(&name),
+                contents.state_hashes > 0 || !FIXTURES.contains(&name),
                 "no hash of the state in the log of {name}"
             );
-            let whole = !["trimmed", "restored"].contains(&name);
+            let whole = !["trimmed", "restored", "compliance"].contains(&name);
             assert_eq!(contents.first == 1, whole, "the log of {name} begins at {}", contents.first);
             commands.extend(contents.commands);
             let expected = expected(&version).remove(name).unwrap();
@@ -317,14 +328,15 @@ fn the_fixtures_hold_everything_that_their_version_could_write() {
             let trail = case.kept["owner"]["answers"]["/audit"][1]["items"].clone();
             acts.extend(trail.as_array().unwrap().iter().map(|act| act["action"].as_str().unwrap().to_owned()));
         }
+        let mut missing = Vec::new();
         for (what, found, known) in [
             ("commands", commands, known::commands(&version)),
             ("rows", rows, known::rows(&version)),
             ("acts", acts, known::acts(&version)),
         ] {
-            let missing: Vec<_> =
-                known.into_iter().filter(|name| !found.contains(*name) && !known::is_left_out(name)).collect();
-            assert_eq!(missing, Vec::<&str>::new(), "{what} that no fixture of {version} has");
+            let absent = known.into_iter().filter(|name| !found.contains(*name) && !known::is_left_out(name));
+            missing.extend(absent.map(|name| (what, name)));
         }
+        assert_eq!(missing, [], "what no fixture of {version} has");
     }
 }

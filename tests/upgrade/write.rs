@@ -4,6 +4,7 @@ mod assistants;
 mod cluster;
 mod features;
 mod features_0_2;
+mod features_0_3;
 mod pairs;
 mod single;
 mod sites;
@@ -62,6 +63,7 @@ pub(crate) async fn write(name: &str, desk: &Desk<'_>) {
         "salvaged" => pairs::salvaged(desk).await,
         "cluster" => Box::pin(cluster::cluster(desk)).await,
         "site" => Box::pin(sites::site(desk)).await,
+        "compliance" => Box::pin(features_0_3::compliance(desk)).await,
         _ => panic!("nobody writes {name}"),
     };
     // The last thing that happened was a backup: its snapshot says what the state is at the end of the log.

@@ -151,7 +151,10 @@ pub(super) async fn trimmed(desk: &Desk<'_>) -> Left {
 /// Edits a message with long texts that do not compress, until the log goes on in another segment. The texts are gone again
 /// in the end.
 async fn fill_a_segment(server: &Server, owner: &Person) {
-    let segments = || std::fs::read_dir(server.data().join("log")).unwrap().count();
+    let segments = || {
+        let files = std::fs::read_dir(server.data().join("log")).unwrap().map(|entry| entry.unwrap().path());
+        files.filter(|path| path.extension().is_some_and(|extension| extension == "seg")).count()
+    };
     let (channel, before) = (owner.channel("private", &[]).await, segments());
     let mut noise = blake3::Hasher::new().finalize_xof();
     let mut version = 1;
