@@ -9,16 +9,17 @@ use super::*;
 use crate::projection::store::Batch;
 use crate::projection::unit::{Packer, UnitKey};
 
-/// The rows of formats 1 to 4, which are released: these files never change.
+/// The rows of formats 1 to 5, which are released: these files never change.
 const RELEASED: &str = concat!(
     include_str!("../../../../tests/fixtures/rows-v1.txt"),
     include_str!("../../../../tests/fixtures/rows-v3.txt"),
-    include_str!("../../../../tests/fixtures/rows-v4.txt")
+    include_str!("../../../../tests/fixtures/rows-v4.txt"),
+    include_str!("../../../../tests/fixtures/rows-v5.txt")
 );
-const RELEASED_BLAKE3: &str = "8ead27d95459c6be531d8c975501a42e84be6578e72ac4c9ffbe9b710c969724";
-const RELEASED_FORMAT: u32 = 4;
-/// The rows that came with the present format. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
-const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/rows-v5.txt");
+const RELEASED_BLAKE3: &str = "5e5e1ca85c1a45de65bb1dd5370bcfcf54680e444af839d213acc50dd6282a3f";
+const RELEASED_FORMAT: u32 = 5;
+/// The rows of the next format: none yet. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
+const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/rows-v6.txt");
 
 fn present() -> String {
     let text = std::fs::read_to_string(PRESENT).unwrap();
