@@ -166,7 +166,7 @@ async fn a_rolled_back_machine_keeps_the_last_copy_until_an_admin_confirms_the_c
     assert!(office.keeps(&last).await);
 
     let lost = office.history("lost").await;
-    assert!(alarm["text"].as_str().unwrap().contains(&accept(&lost)), "{alarm} {lost}");
+    assert!(alarm["detail"].as_str().unwrap().contains(&accept(&lost)), "{alarm} {lost}");
     assert!(refused(&office.server, &format!("{}0", accept(&lost))).await.contains("that this server lacks, not"));
     run(&office.server, &accept(&lost)).await;
     assert!(!office.keeps(&last).await);

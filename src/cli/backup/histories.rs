@@ -3,9 +3,9 @@
 use clap::Args;
 use holdfast_backup::service::{HistorySummary, Origin, Relation};
 use hyper::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::ask;
+use crate::cli::admin_client::AdminClient;
 use crate::cli::output::table;
 use crate::cli::restore::time;
 use crate::cli::{CliError, Global, Output};
@@ -26,9 +26,14 @@ pub struct AcceptLossArgs {
     vanished: Option<u64>,
 }
 
+fn post(global: &Global, path: &str, body: &Value) -> Result<Value, CliError> {
+    let path = format!("/api/v1/admin/backups/{path}");
+    Ok(AdminClient::new(&global.data).request_blocking(Method::POST, &path, Some(body))?)
+}
+
 pub(super) fn accept_loss(global: &Global, args: &AcceptLossArgs, output: &Output) -> Result<(), CliError> {
     let body = json!({ "history": args.history, "records": args.records, "vanished": args.vanished });
-    let answer = ask(global, Method::POST, (&format!("/targets/{}/losses", args.target), Some(&body)))?;
+    let answer = post(global, &format!("targets/{}/losses", args.target), &body)?;
     let text = match args.history {
         Some(_) => "Accepted. Retention applies to these backups from now on, except while a legal hold exists.",
         None => "Accepted. The alarm has ended.",
@@ -37,7 +42,7 @@ pub(super) fn accept_loss(global: &Global, args: &AcceptLossArgs, output: &Outpu
 }
 
 pub(super) fn confirm_replacement(global: &Global, output: &Output) -> Result<(), CliError> {
-    let answer = ask(global, Method::POST, ("/replacement", Some(&json!({}))))?;
+    let answer = post(global, "replacement", &json!({}))?;
     output
         .show(&answer, "This server replaces the original. Restores prefer its backups, and it prunes the original's.")
 }
