@@ -8,6 +8,7 @@ use tempfile::TempDir;
 
 use super::restore;
 use crate::support::backup::back_up_on;
+use crate::support::pair::{admin_get, join, pair_status};
 use crate::support::people::log_in;
 use crate::support::retention::NO_INDEX;
 use crate::support::{Options, PASSWORD, Pair, PairOptions, Person, Server, until};
@@ -221,7 +222,7 @@ async fn a_spare_that_gives_no_answer_backs_up_beside_the_original_and_changes_n
     let request =
         run(&spare, &format!("--json retention erase {} --delete-messages --reason Test", anna.username)).await;
     let request: Value = serde_json::from_str(&request).unwrap();
-    run(&spare, &format!("retention approve {}", request["approval"]["id"].as_str().unwrap())).await;
+    run(&spare, &format!("retention approve {}", request["id"].as_str().unwrap())).await;
     tester.until_texts(&office.channel, &["first"]).await;
     back_up_on(&tester.api, "disk", false).await;
     tester.say(&office.channel, "test").await;
@@ -251,7 +252,9 @@ async fn listed_times_restore_behind_gaps_and_restores_whole_or_as_deleted_messa
     run(&office.server, &format!("backup pin disk {pinned}")).await;
     // Past the second to which a listing rounds the end of the pinned backup.
     let end_ms = office.listing().await["histories"][0]["spans"][0]["to_ms"].as_u64().unwrap();
-    until("that second is over", async || (now_ms() > end_ms).then_some(())).await;
+    let started_ms =
+        office.listing().await["backups"].as_array().unwrap().last().unwrap()["started_ms"].as_u64().unwrap();
+    until("that second is over", async || (now_ms() > started_ms.max(end_ms + 1_000)).then_some(())).await;
     let in_gap = moment().await;
     office.back_up(true).await;
     let base = office.back_up(true).await;
@@ -339,7 +342,7 @@ async fn a_damaged_log_stops_no_backup() {
 
     assert!(run(&office.server, "backup now").await.contains("the log cannot be read"));
     office.say("afterwards").await;
-    office.back_up(false).await;
+    assert!(run(&office.server, "backup now").await.contains("it goes on from"), "the damage is behind it");
     assert_eq!(office.restored(&[]).await.unwrap(), ["first", "a sector goes bad here", "last", "afterwards"]);
 }
 
@@ -362,12 +365,23 @@ async fn promote_counts_the_records_that_a_target_has_and_names_one_that_is_gone
     pair.nodes[standby].spawn();
 
     let path = "/api/v1/admin/pair/promotion";
-    let report =
-        until("it answers", async || crate::support::pair::admin_get(pair.nodes[standby].data(), path).await).await;
+    let report = until("it answers", async || admin_get(pair.nodes[standby].data(), path).await).await;
     let text = report["text"].as_str().unwrap();
     assert!(report["records_lost"].as_u64().unwrap() >= 7 && text.contains(&backup), "{report}");
     assert!(
         text.contains("did not answer, and may have more records: usb") && !text.contains("have 0 records"),
         "{report}"
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_of_a_standby_that_was_filled_from_a_snapshot_joins_those_of_the_active_node() {
+    let office = Office::open().await;
+    office.say("after the snapshot").await;
+    office.back_up(false).await;
+    office.say("before the standby").await;
+    let standby = join(&office.server, options()).await;
+    until("it is filled", async || (pair_status(office.server.data()).await?["protected"] == true).then_some(())).await;
+    assert!(run(&standby, "backup now").await.contains("it goes on from"));
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "after the snapshot", "before the standby"]);
 }

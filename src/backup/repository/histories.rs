@@ -264,8 +264,7 @@ impl Histories {
         let began_ms = self.of_backup(at)?.beginning.as_ref().map_or(0, |beginning| beginning.began_ms);
         let end_ms = manifest.end_ms();
         let from_ms = before.map_or(end_ms, |before| before.end_ms().max(began_ms).min(end_ms));
-        // Nothing was written between the last record and the start of the run. Listings show whole seconds.
-        Some(Span { from_ms, to_ms: end_ms.next_multiple_of(1_000).max(manifest.started_ms) })
+        Some(Span { from_ms, to_ms: end_ms })
     }
 }
 

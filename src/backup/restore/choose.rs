@@ -124,8 +124,12 @@ impl<'a> Choice<'a> {
 
     fn holder_of_time(&self, history: &History, at_ms: u64) -> Option<usize> {
         let (histories, listed) = (&self.contents.histories, &self.contents.listed);
-        let covers =
-            |at: &usize| histories.span(listed, *at).is_some_and(|span| (span.from_ms..=span.to_ms).contains(&at_ms));
+        // Listings round up to whole seconds.
+        let covers = |at: &usize| {
+            histories
+                .span(listed, *at)
+                .is_some_and(|span| (span.from_ms..=span.to_ms.next_multiple_of(1_000)).contains(&at_ms))
+        };
         let covering = Vec::from_iter(history.backups.iter().copied().filter(covers));
         // Another record of the same millisecond may be in the next backup.
         let has_later = |at: &&usize| self.contents.manifest(**at).is_some_and(|manifest| manifest.end_ms() > at_ms);
@@ -161,7 +165,7 @@ impl<'a> Choice<'a> {
         Ok(holder)
     }
 
-    /// No history covers the time. That is fine after the end of a history, and before the first full backup's end.
+    /// No history covers the time. That is fine shortly after a backup, after the end of a history, and before the first full backup's end.
     fn before_time(&self, at_ms: u64) -> Result<usize, RestoreError> {
         let Some(preferred) = self.histories.first() else { return self.latest() };
         let main =
@@ -179,6 +183,10 @@ impl<'a> Choice<'a> {
             (_, None) => return self.latest(),
             // Its snapshot may be older than its end; only the records tell.
             (None, Some(first)) => return Ok(first),
+            // Nothing was written between its last record and the start of its run.
+            (Some(before), _) if self.contents.manifest(before).is_some_and(|one| at_ms <= one.started_ms) => {
+                return Ok(before);
+            }
             (Some(before), Some(after)) if is_tip(before) && at_ms < began_ms(after) => return Ok(before),
             (Some(before), Some(after)) => (before, after),
         };

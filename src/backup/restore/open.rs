@@ -77,6 +77,7 @@ pub fn open(source: &Source<'_>, plan: &Plan, dir: &Path) -> Result<Opened, Rest
         let path = plan.snapshot_parts().next().map(|part| part.path.clone()).unwrap_or_default();
         return Err(RestoreError::damaged(&path, "it is the snapshot of another backup"));
     }
+    oplog::align_clocks(&log.dir)?;
     let index = cut(source, (plan, &snapshot), &log)?;
     compare_log((plan, &snapshot), &log, index)?;
     let fatal = Arc::new(|_: &holdfast_store::projection::ProjectionError| {});

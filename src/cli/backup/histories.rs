@@ -76,7 +76,10 @@ pub(crate) fn history_table(histories: &[HistorySummary]) -> String {
     let mut rows = vec![["HISTORY", "ORGANISATION", "RESTORES FROM", "TO", "NOTES"].map(str::to_owned).to_vec()];
     for history in histories {
         let mut head = Some((history.id.clone(), history.organisation.clone(), notes(history)));
-        let times = history.spans.iter().map(|span| [span.from_ms.next_multiple_of(1_000), span.to_ms].map(time));
+        let times = history
+            .spans
+            .iter()
+            .map(|span| [span.from_ms, span.to_ms].map(|at_ms| time(at_ms.next_multiple_of(1_000))));
         for [from, to] in times.chain(history.spans.is_empty().then(|| [time(0), time(0)])) {
             let (id, organisation, notes) = head.take().unwrap_or_default();
             rows.push(vec![id, organisation, from, to, notes]);

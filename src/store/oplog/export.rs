@@ -5,14 +5,15 @@ use std::fs::{File, OpenOptions};
 use std::io::Write;
 use std::path::Path;
 
+use holdfast_base::ops::durable_file::create_private_file;
 use holdfast_core::entry::Entry;
 
 use super::error::LogError;
 use super::frame::{ENTRY_OVERHEAD_BYTES, FrameEncoder, FrameStyle, LogPosition, Tracker, Verified, erased_hashes};
-use super::reader::{EntryIter, LogReader};
-use super::recovery::read_header;
+use super::reader::{EntryIter, LogReader, read_segments};
+use super::recovery::{load, read_header};
 use super::scan::add_point;
-use super::segment::{SEGMENT_HEADER_BYTES, SegmentFooter, SegmentHeader, SparsePoint};
+use super::segment::{SEGMENT_HEADER_BYTES, SegmentFooter, SegmentHeader, SparsePoint, list};
 use crate::limits::{LOG_EXPORT_FRAME_BYTES, LOG_FRAME_ENTRIES_MAX};
 
 /// A segment file that was exported.
@@ -58,16 +59,42 @@ impl LogReader {
         let cluster = read_header(&source, &name)?.cluster;
         // From the segment's start: the highest clock so far is written at its start only, and neighbours must agree on it.
         let mut entries = self.read_from(start.index + 1)?;
-        let (before, first_item) = skip_to(&mut entries, start, first)?;
-        let mut writer = SegmentFileWriter::new(file, out, (cluster, before))?;
-        let mut next = first_item;
-        while let Some(item) = next {
-            let index = item.entry.index;
-            writer.push(item)?;
-            next = if index < last { Some(following(&mut entries, index + 1)?) } else { None };
-        }
-        writer.finish()
+        let (before, first_item) = match skip_to(&mut entries, start, first) {
+            // Damage before the range does not concern it. The record before it almost always has the highest clock.
+            Err(LogError::Corrupt { place, .. }) if place.index < first && first > 1 => {
+                entries = self.read_from(first - 1)?;
+                skip_to(&mut entries, LogPosition { index: first - 2, ..start }, first)?
+            }
+            skipped => skipped?,
+        };
+        SegmentFileWriter::new(file, out, (cluster, before))?.copy(first_item, &mut entries, last)
     }
+}
+
+/// Makes exported segments of different nodes one log. A node whose log began at a snapshot has only an estimate of the highest clock
+/// before it, so a segment whose clock does not continue the one before is written again with the right one. Its records, and so the
+/// hash chain, stay the same. The files are not synced.
+///
+/// # Errors
+/// What is wrong on disk. Segments that do not follow each other for another reason are left as they are.
+pub fn align_clocks(dir: &Path) -> Result<(), LogError> {
+    let mut end: Option<LogPosition> = None;
+    for name in list(dir)?.segments {
+        let alone = std::slice::from_ref(&name);
+        let Some(meta) = load(alone, None, 0)?.segments.pop() else { continue };
+        let differs =
+            |end: &LogPosition| end.hlc != meta.before.hlc && *end == LogPosition { hlc: end.hlc, ..meta.before };
+        let Some(before) = end.replace(meta.after).filter(differs) else { continue };
+        let (temporary, io) = (name.temporary(), |op| move |e| LogError::io(op, dir, e));
+        let cluster = read_header(&File::open(&name.path).map_err(io("open a segment in"))?, &name)?.cluster;
+        let file = create_private_file(&temporary).map_err(io("create a segment in"))?;
+        let mut entries = read_segments(alone, 0)?;
+        let first = following(&mut entries, before.index + 1)?;
+        let writer = SegmentFileWriter::new(file, &temporary, (cluster, before))?;
+        end = Some(writer.copy(Some(first), &mut entries, meta.after.index)?.after);
+        std::fs::rename(&temporary, &name.path).map_err(io("rename a segment in"))?;
+    }
+    Ok(())
 }
 
 /// Reads up to the record `first`: the position before it, and it.
@@ -122,6 +149,16 @@ impl<'a> SegmentFileWriter<'a> {
             waiting_bytes: 0,
             last_ms: 0,
         })
+    }
+
+    /// Writes `next`, and the records after it up to `last`.
+    fn copy(mut self, mut next: Option<Verified>, entries: &mut EntryIter, last: u64) -> Result<Exported, LogError> {
+        while let Some(item) = next {
+            let index = item.entry.index;
+            self.push(item)?;
+            next = if index < last { Some(following(entries, index + 1)?) } else { None };
+        }
+        self.finish()
     }
 
     fn push(&mut self, item: Verified) -> Result<(), LogError> {

@@ -37,7 +37,7 @@ pub use cut::{CutReport, cut_after};
 pub use damage::{Damage, Found, Gap};
 pub use describe::describe;
 pub use error::{LogError, RepairPlace};
-pub use export::Exported;
+pub use export::{Exported, align_clocks};
 pub use frame::LogPosition;
 pub use lineage::{Ancestry, Lineage};
 pub use reader::{EntryIter, LogReader, RecordPosition, dump, read_last_position};

@@ -273,7 +273,12 @@ pub struct RecordPosition {
 /// # Errors
 /// What is wrong on disk; [`LogError::NotInLog`] when `from` is more than one beyond the end.
 pub fn dump(dir: &Path, from: u64) -> Result<EntryIter, LogError> {
-    let loaded = load(&list(dir)?.segments, None, 0)?;
+    read_segments(&list(dir)?.segments, from)
+}
+
+/// The same of some segments that follow each other.
+pub(super) fn read_segments(names: &[SegmentName], from: u64) -> Result<EntryIter, LogError> {
+    let loaded = load(names, None, 0)?;
     let mut sealed = loaded.segments;
     let active = sealed.pop_if(|last| !last.sealed).map(|meta| {
         let points = loaded.last.map(|scan| scan.points).unwrap_or_default();
