@@ -88,7 +88,8 @@ use super::ids::UserId;
 /// - 6: the fourth level of the rules; `UserGroup`; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
 ///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`);
 ///   buttons and the reach of bots (185 to 187); `BuildIndexes`; `ImportHistory`; `Security`; `Compliance`; `Retention`; `Scrub`; `Erasure`.
-pub const LEVEL: u32 = 6;
+/// - 7: the merge of lost history (the action `Merge` of `ImportHistory`).
+pub const LEVEL: u32 = 7;
 
 /// Who asked for a change.
 #[derive(Clone, PartialEq, prost::Message)]

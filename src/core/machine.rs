@@ -149,7 +149,9 @@ impl Machine {
         let ruled = ruled.and_then(|reply| Ok(crate::erasure::watch(&mut ctx, command).map(|()| reply)?));
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| crate::voice_calls::observe(&mut ctx).map(|()| reply));
-        let ruled = ruled.and_then(|reply| hearing::hear(&mut ctx).map(|()| reply));
+        // Outgoing webhooks have heard of a lost history when it happened.
+        let is_merge = history::merge::step_of(command).is_some();
+        let ruled = ruled.and_then(|reply| if is_merge { Ok(reply) } else { hearing::hear(&mut ctx).map(|()| reply) });
         let ruled =
             ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?));
         match ruled.and_then(|reply| Ok(indexes::update(&mut ctx.changes, view).map(|()| reply)?)) {

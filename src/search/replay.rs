@@ -58,6 +58,7 @@ fn touched(entry: &Entry) -> Touched {
         },
         Some(C::ImportHistory(step)) => match step.action {
             Some(history::Action::Messages(batch)) => Touched::Imported(batch),
+            Some(history::Action::Merge(_)) => Touched::Unknown,
             _ => Touched::Nothing,
         },
         Some(C::Retention(step)) => match step.action {

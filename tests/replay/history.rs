@@ -88,3 +88,35 @@ pub(crate) fn actions(id: u64) -> [(&'static str, Command); 7] {
         ("import_finish", finish(id)),
     ]
 }
+
+/// The steps of a merge of lost history, with their names in the fixture.
+pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
+    use holdfast::core::chat::history::merge::commands::*;
+    use holdfast::core::rows::{Addition, Calls, Message, User};
+    let result = Some(MergeResult { messages: 3, edits: 2, deletions: 1, keep_source: true });
+    let users = vec![User { id, username: "wang".into(), ..User::default() }];
+    let channel = Channel { id, name: "研发".into(), ..Channel::default() };
+    let at = |seq| MessageRef { id, seq };
+    let message = MergedMessage {
+        row: Message { id, body: "丢失的消息".into(), ..Message::default() },
+        content: holdfast::core::command::RestoredContent { pin: Some(Pin::default()), ..Default::default() },
+        addition: Some(Addition::default()),
+        quote: Some(at(1)),
+        copy_of: Some(at(2)),
+    };
+    let changes =
+        vec![MergedChange { message: at(3), at_ms: 300, body: Some("新".into()), calls: Some(Calls::default()) }];
+    let batch =
+        MergeMessages { channel: id, root: Some(at(4)), thread: 9, checked_seq: 5, messages: vec![message], changes };
+    [
+        ("merge_note", Step::Note(MergeNote { source: "/srv/old".into(), signer: "ab".into(), result })),
+        ("merge_people", Step::People(MergePeople { users })),
+        ("merge_conversation", Step::Conversation(MergeConversation { channel, managers: vec![7], members: vec![9] })),
+        ("merge_messages", Step::Messages(batch)),
+    ]
+    .map(|(name, step)| (name, Command::from(step)))
+    .map(|(name, command)| {
+        assert_eq!(command.facts().level, 7, "{name}");
+        (name, command)
+    })
+}

@@ -13,7 +13,7 @@ use super::node::Node;
 use super::{Random, Replica, options};
 
 /// The command level and the state format of each release, and of this version.
-pub(super) const RELEASES: [(u32, u32); 4] = [(3, 2), (4, 3), (5, 4), (LEVEL, FORMAT)];
+pub(super) const RELEASES: [(u32, u32); 5] = [(3, 2), (4, 3), (5, 4), (6, 5), (LEVEL, FORMAT)];
 /// These need a second node or site. `merge.rs` and `sites/levels.rs` give them at held levels.
 const COVERED_ELSEWHERE: [&str; 3] = ["resolve_conflict", "salvage", "site"];
 /// Later seeds take a multiple: some commands need a long history.

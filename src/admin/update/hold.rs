@@ -12,7 +12,7 @@ use super::files;
 
 const FILE: &str = "update-hold";
 /// The command level of each minor version.
-const LEVELS: [(&str, u32); 3] = [("0.1.", 4), ("0.2.", 5), ("0.3.", 6)];
+const LEVELS: [(&str, u32); 4] = [("0.1.", 4), ("0.2.", 5), ("0.3.", 6), ("0.4.", 7)];
 
 fn level_of(version: &str) -> Option<u32> {
     LEVELS.iter().find(|(minor, _)| version.starts_with(minor)).map(|(_, level)| *level)

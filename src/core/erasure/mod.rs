@@ -80,7 +80,7 @@ pub(crate) fn has_erased_name(row: &User) -> bool {
     row.username == username(UserId(row.id))
 }
 
-fn former_user(view: &dyn View) -> Read<&'static str> {
+pub(crate) fn former_user(view: &dyn View) -> Read<&'static str> {
     let [english, chinese] = FORMER_USER;
     Ok(if settings::is_chinese(view)? { chinese } else { english })
 }

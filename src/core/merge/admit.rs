@@ -22,9 +22,13 @@ pub fn admit(view: &impl View, arrived: &mut Arrived, item: Item) -> Result<Salv
     }
     let mut admission = Admission { view, arrived, item: item.salvage };
     if let Some(variant) = &item.hints.variant
-        && let Ok(Envelope { actor: Some(actor), command: Some(mut command) }) = Envelope::read(&variant.envelope)
+        && let Ok(Envelope { actor: Some(mut actor), command: Some(mut command) }) = Envelope::read(&variant.envelope)
         && holds(admission.adapt(&mut command, variant))?
     {
+        // As an edit, the text would come back whatever has become of the admin. So does the rest.
+        if matches!(command, Command::RestoreMessages(_)) && !is_admin(view, actor.user)? {
+            actor = Actor::operator();
+        }
         let may_create = target(&mut command).is_some();
         admission.item.envelope = sealed(actor, command);
         if !may_create {
@@ -37,6 +41,11 @@ pub fn admit(view: &impl View, arrived: &mut Arrived, item: Item) -> Result<Salv
         return Ok(placeholder(&admission.item));
     }
     Ok(admission.item)
+}
+
+fn is_admin(view: &impl View, user: u64) -> Result<bool, ViewError> {
+    let row = view.row::<rows::User>(Key::User(UserId(user)))?;
+    Ok(row.is_some_and(|row| !row.disabled && row.role() >= rows::Role::Admin))
 }
 
 fn holds(check: Ruled<bool>) -> Result<bool, ViewError> {
@@ -126,6 +135,10 @@ impl<V: View> Admission<'_, V> {
                 self.item.seen = super::password_mark(&user.password_hash);
             }
             return Ok(is_unchanged);
+        }
+        if let Command::RestoreMessages(c) = command {
+            let key = Key::Message(ChannelId(c.channel), c.messages.first().map_or(0, |message| message.seq));
+            return Ok(fingerprint(self.view.get(&key)?.as_ref()) == variant.base);
         }
         if let Command::RevokeSession(c) = command {
             return Ok(self.view.get(&Key::Session(SessionId(c.session)))?.is_some());

@@ -13,7 +13,8 @@ use crate::view::{View, ViewError, ViewExt};
 /// The reason of a [`Dropped`](super::Dropped) record that may depend on a lost one.
 pub const AMBIGUOUS: &str = "it may depend on a record in the gap";
 
-pub(super) struct Gap<'a> {
+/// Adapts the records after a gap.
+pub struct Gap<'a> {
     view: &'a dyn View,
     /// The channel of each thread that could not be opened.
     threads: HashMap<u64, u64>,
@@ -21,12 +22,13 @@ pub(super) struct Gap<'a> {
 
 impl<'a> Gap<'a> {
     /// `view` is a state before the gap.
-    pub(super) fn new(view: &'a dyn View) -> Self {
+    #[must_use]
+    pub fn new(view: &'a dyn View) -> Self {
         Self { view, threads: HashMap::new() }
     }
 
     /// `None` for a record about a later message. A quote of such a message is removed, and a reply in its thread goes to the channel.
-    pub(super) fn usable(&mut self, entry: &Entry) -> Result<Option<Entry>, ViewError> {
+    pub fn usable(&mut self, entry: &Entry) -> Result<Option<Entry>, ViewError> {
         let mut entry = entry.clone();
         if entry.kind == EntryKind::Command
             && let Ok(Envelope { actor, command: Some(mut command) }) = Envelope::read(&entry.payload)

@@ -24,7 +24,7 @@ pub use arrived::Arrived;
 pub(crate) use conflict::resolve;
 pub use conflict::{conflict_of, view_of};
 pub(crate) use described::conflicting_version;
-pub use gap::AMBIGUOUS;
+pub use gap::{AMBIGUOUS, Gap};
 pub(crate) use late::free_name;
 pub use offers::Offers;
 pub use plan::{Dropped, Merge, Plan, plan, salvage};

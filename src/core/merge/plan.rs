@@ -2,6 +2,7 @@
 //! fork. The tail is replayed on top of it to learn what it did; what it did and undid again is folded away.
 
 mod items;
+mod restored;
 mod retention;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -14,7 +15,7 @@ use super::variant::{Item, Record, Variant, fingerprint, is_placeholder, subject
 use super::{Arrived, Offers, admit, encoded, inner, password_mark};
 use crate::assistants::commands::Action;
 use crate::chat::planned::scheduled;
-use crate::chat::{Reply, Sent, copies};
+use crate::chat::{Reply, Sent, copies, history};
 use crate::command::{
     Actor, Command, DeleteMessage, EditMessage, EndPlan, Envelope, Late, PutMember, RevokeSession, Salvage,
     SendMessage, TailId, UpdateChannel, UpdateSettings, UpdateUser,
@@ -403,6 +404,7 @@ impl<'a> Reading<'a> {
                 self.fold(slot, draft);
             }
             Command::UpdateSettings(_) => self.fold(Slot::Settings, draft),
+            other if history::merge::step_of(other).is_some() => self.merge_step(draft)?,
             other => match other.facts().late {
                 Late::Overruled(why) => self.drop(draft.header.index, why),
                 Late::Gone | Late::Conflict { .. } => self.drafts.push(Some(draft)),
@@ -427,6 +429,7 @@ impl<'a> Reading<'a> {
     fn put_back(&mut self, draft: &Draft, writes: &[Write]) -> Result<(), ViewError> {
         for write in writes {
             let Key::Message(channel, seq) = write.key else { continue };
+            self.offer_content(draft, write)?;
             let edit = EditMessage { channel: channel.0, seq, ..EditMessage::default() };
             let (actor, command) = (draft.actor.clone(), Command::EditMessage(edit));
             let change = Draft { header: draft.header, actor, command, place: None, seen: Bytes::new() };

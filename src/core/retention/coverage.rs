@@ -62,7 +62,8 @@ impl Coverage {
     }
 
     /// Whether nothing can be covered.
-    pub(super) fn is_empty(&self) -> bool {
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
         self.preserve_ms == 0 && self.holds.is_empty()
     }
 

@@ -16,6 +16,8 @@ pub(crate) mod samples;
 pub mod scan;
 pub(crate) mod sweep;
 
+pub use preserve::{evidence_in, is_preserved};
+
 use crate::chat::{Context, Reply, Ruled};
 use crate::command::{Command, PairEvent};
 use crate::keys::Key;

@@ -62,7 +62,8 @@ impl Preserved {
     }
 
     /// Whether it has all the content of another.
-    pub(crate) fn includes(&self, other: &Self) -> bool {
+    #[must_use]
+    pub fn includes(&self, other: &Self) -> bool {
         self.text() == other.text()
             && other.files.iter().all(|file| self.files.contains(file))
             && other.absent_files.iter().all(|file| self.files.contains(file) || self.absent_files.contains(file))
@@ -70,6 +71,24 @@ impl Preserved {
             && (other.transcript.is_none() || self.transcript == other.transcript)
             && self.press == other.press
     }
+}
+
+/// Where to store evidence; `None` if it is stored already.
+fn free_slot(view: &dyn View, channel: ChannelId, row: &Preserved) -> Read<Option<u64>> {
+    let hash = sites::name::hash(&row.text().encode_to_vec());
+    let mut slot = row.message - row.message % SLOTS_PER_MS + hash % SLOTS_PER_MS;
+    while let Some(other) = view.row::<Preserved>(Key::Preserved(channel, slot))? {
+        if other.includes(row) {
+            return Ok(None);
+        }
+        slot = slot.wrapping_add(1);
+    }
+    Ok(Some(slot))
+}
+
+/// Whether this evidence is stored.
+pub fn is_preserved(view: &dyn View, channel: ChannelId, row: &Preserved) -> Read<bool> {
+    Ok(free_slot(view, channel, row)?.is_none())
 }
 
 /// Stores evidence unless it is stored already. `has_content` says whether a file that this command has released was at this site.
@@ -84,14 +103,7 @@ pub(crate) fn store(
         let is_here = ctx.changes.get(&key)?.is_some() || has_content(&key)?;
         if is_here { &mut row.files } else { &mut row.absent_files }.push(file);
     }
-    let hash = sites::name::hash(&row.text().encode_to_vec());
-    let mut slot = row.message - row.message % SLOTS_PER_MS + hash % SLOTS_PER_MS;
-    while let Some(other) = ctx.changes.row::<Preserved>(Key::Preserved(channel, slot))? {
-        if other.includes(&row) {
-            return Ok(());
-        }
-        slot = slot.wrapping_add(1);
-    }
+    let Some(slot) = free_slot(&ctx.changes, channel, &row)? else { return Ok(()) };
     row.files.iter().try_for_each(|file| files::refer(ctx, file))?;
     let removed_ms = if row.removed_ms > 0 { row.removed_ms } else { ctx.now_ms };
     ctx.changes.replace(Key::Preserved(channel, slot), None, Preserved { removed_ms, ..row });
@@ -169,7 +181,7 @@ fn memberships(ctx: &mut Context<'_>, writes: &[Write], actor: u64) -> Read<Vec<
 }
 
 /// All that the removal of a message would preserve.
-pub(crate) fn evidence_in(view: &dyn View, place: Place, row: &Message) -> Read<Vec<Preserved>> {
+pub fn evidence_in(view: &dyn View, place: Place, row: &Message) -> Read<Vec<Preserved>> {
     if row.deleted_ms > 0 {
         return Ok(Vec::new());
     }

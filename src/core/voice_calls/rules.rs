@@ -208,6 +208,7 @@ fn follow(ctx: &mut Context<'_>, (channel, seq): (ChannelId, u64)) -> Ruled<()> 
     if !is_live
         || !is_started
         || message.is_imported()
+        || crate::chat::history::merge::is_merged(&ctx.changes, &message)?
         || ctx.changes.get(&Key::Channel(channel))?.is_none()
         || call.is_abandoned(&ctx.changes, ctx.now_ms)?
     {

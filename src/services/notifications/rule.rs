@@ -123,7 +123,8 @@ impl Subscription {
     pub(super) fn reason(&self, view: &dyn View, message: &Facts) -> Result<Option<Reason>, ViewError> {
         let Facts { row, extras, quoted, request, online, .. } = message;
         let mentions = |calls: &rows::Calls| calls.mentions(self.user) || online.binary_search(&self.user).is_ok();
-        Ok(if row.sender == self.user.0 || row.is_imported() || self.is_told_by_original(view, message)? {
+        let is_history = row.is_imported() || holdfast_core::chat::history::merge::is_merged(view, row)?;
+        Ok(if row.sender == self.user.0 || is_history || self.is_told_by_original(view, message)? {
             None
         } else if request.map_or(Ok(false), |request| request.awaits(view, self.user))? {
             Some(Reason::Confirm)

@@ -63,5 +63,6 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
         ("feed_trim", feed::row::Action::Trim(feed::row::Trim { first: 7, last: 300 }).into()),
     ]);
     all.extend(crate::replay::history::actions(ID));
+    all.extend(crate::replay::history::merge_steps(ID));
     all
 }

@@ -133,6 +133,8 @@ const ACTIONS: &[&str] = &[
     "files.update",
     "history.import",
     "history.import_finish",
+    "history.merge",
+    "history.merge_finish",
     "hold.extend",
     "hold.place",
     "invite.accept",

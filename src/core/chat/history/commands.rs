@@ -1,5 +1,6 @@
 //! The commands of a history import.
 
+use super::merge::commands::MergeHistory;
 use super::row::{ImportSource, ImportedAccount, ImportedChannel};
 use crate::command::facts::{Facts, Late, facts};
 use crate::command::{NewUser, RestoredReceipt, RestoredVote, UserDetails};
@@ -12,7 +13,7 @@ pub struct ImportHistory {
     #[prost(string, tag = "1")]
     pub zone: String,
     /// The step.
-    #[prost(oneof = "Action", tags = "2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(oneof = "Action", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10")]
     pub action: Option<Action>,
 }
 
@@ -43,6 +44,9 @@ pub enum Action {
     /// Open conversations for writing.
     #[prost(message, tag = "8")]
     Finish(Finish),
+    /// Take a step of a merge of lost history, which needs no open import. Level 7.
+    #[prost(message, tag = "10")]
+    Merge(Box<MergeHistory>),
 }
 
 /// The start of a run, which the audit log records.
@@ -285,6 +289,7 @@ impl ImportHistory {
     pub(crate) fn facts(&self) -> Facts {
         let Self { zone: _, action } = self;
         let ids = match action {
+            Some(Action::Merge(_)) => return facts("import_history", 7, Late::Gone),
             Some(Action::People(batch)) => batch.people.len() as u64,
             Some(Action::Messages(batch)) => batch.ids(),
             Some(

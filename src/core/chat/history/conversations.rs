@@ -16,7 +16,7 @@ use crate::sites::{self, Read};
 use crate::view::{View, ViewExt as _};
 
 /// The key under which a conversation is unique. A private channel has none.
-fn unique_key(row: &rows::Channel) -> Option<Key> {
+pub(super) fn unique_key(row: &rows::Channel) -> Option<Key> {
     match row.kind() {
         ChannelKind::Direct => Some(Key::DirectPair(UserId(*row.direct.first()?), UserId(*row.direct.last()?))),
         ChannelKind::Private => row.is_group().then(|| groups::key(&row.direct)),
@@ -89,7 +89,7 @@ fn create(ctx: &mut Context<'_>, wanted: &rows::Channel) -> Ruled<ChannelId> {
     Ok(ChannelId(id))
 }
 
-fn join(ctx: &mut Context<'_>, channel: &rows::Channel, user: UserId, role: MemberRole) -> Ruled<()> {
+pub(super) fn join(ctx: &mut Context<'_>, channel: &rows::Channel, user: UserId, role: MemberRole) -> Ruled<()> {
     ctx.changes.get(&Key::User(user))?.ok_or(RefusalCode::UserNotFound)?;
     let id = ChannelId(channel.id);
     if !channels::is_member(ctx, id, user)? && ctx.changes.get(&Key::Suspension(id, user))?.is_none() {

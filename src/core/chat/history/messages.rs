@@ -201,7 +201,7 @@ fn set_marks(
 }
 
 /// Marks the replies from `first` on as read. The members who wrote in a recently active thread follow it.
-fn update_followers(ctx: &mut Context<'_>, channel: ChannelId, (thread, first): Place) -> Ruled<()> {
+pub(super) fn update_followers(ctx: &mut Context<'_>, channel: ChannelId, (thread, first): Place) -> Ruled<()> {
     let head = head(&ctx.changes, thread)?;
     let mut users = BTreeSet::new();
     if first > 1 {

@@ -6,6 +6,7 @@
 
 pub mod commands;
 mod conversations;
+pub mod merge;
 mod messages;
 mod people;
 pub mod row;
@@ -108,6 +109,7 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &ImportHistory) -> Ruled<Reply
         // Any trusted site can finish an import, in case the importing one is lost.
         Action::MarkRead(marks) => conversations::mark_read(ctx, marks),
         Action::Finish(finish) => conversations::finish(ctx, finish),
+        Action::Merge(step) => merge::run(ctx, step),
         _ if !is_open => Err(RefusalCode::ImportNotOpen.into()),
         Action::People(batch) => people::import(ctx, batch),
         Action::Channel(channel) => conversations::import(ctx, channel),

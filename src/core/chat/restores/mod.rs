@@ -240,7 +240,7 @@ fn restore(
 }
 
 /// Brings back a message's earlier texts and who confirmed it.
-fn restore_history(
+pub(super) fn restore_history(
     ctx: &mut Context<'_>,
     message: u64,
     versions: &[RestoredVersion],
@@ -257,7 +257,7 @@ fn restore_history(
 }
 
 /// Brings back a message's reactions and its pin. The pin comes back even above the limit of pins.
-fn restore_marks(
+pub(super) fn restore_marks(
     ctx: &mut Context<'_>,
     ((id, seq), message): ((ChannelId, u64), u64),
     (emoji, reactions): (&[rows::Reaction], &[RestoredReaction]),
