@@ -12,6 +12,7 @@ pub mod first_run;
 pub mod in_use;
 pub mod live;
 pub mod loss;
+pub mod merge;
 mod mounted;
 pub mod open;
 mod plan;

@@ -45,7 +45,7 @@ pub use receive::{BatchSummary, ReceivedAppend, summarize};
 pub use recovery::{CutTail, RecoveryReport};
 pub use segment::SegmentInfo;
 pub use ship::{Shipment, Shipments};
-pub use survivors::{Met, Piece, Survivors, chain_hash_after, pieces, survivors};
+pub use survivors::{Met, Piece, Survivors, chain_hash_after, cluster_of, pieces, survivors};
 pub use sync_times::{SyncWatch, Syncs};
 pub use verify::{Finding, Progress, VerifyReport, verify};
 pub use writer::{Appended, LogOptions, LogWriter};

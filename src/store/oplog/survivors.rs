@@ -69,6 +69,15 @@ pub fn chain_hash_after(dir: &Path, index: u64) -> Result<Option<Digest>, LogErr
     })
 }
 
+/// The cluster of a log directory, by its first intact segment header.
+///
+/// # Errors
+/// [`LogError::Io`].
+pub fn cluster_of(dir: &Path) -> Result<Option<[u8; 16]>, LogError> {
+    let header = |name: &SegmentName| read_header(&File::open(&name.path).ok()?, name).ok();
+    Ok(list(dir)?.segments.iter().find_map(header).map(|header| header.cluster))
+}
+
 /// See [`survivors`].
 pub struct Survivors {
     /// The segments that were not opened yet.
