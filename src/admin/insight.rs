@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use holdfast_backup::restore::desk::RestoreDesk;
+use holdfast_backup::restore::merge::MergeReport;
 use holdfast_base::config::Loaded;
 use holdfast_base::ops::log_ring::LogRing;
 use holdfast_transfer::export::Exports;
@@ -24,6 +26,8 @@ pub struct Insight {
     pub connections_high_ms: Arc<std::sync::atomic::AtomicU64>,
     /// Imports of people.
     pub(crate) imports: ImportJobs,
+    /// Merges of lost messages.
+    pub(crate) merges: RestoreDesk<MergeReport>,
 }
 
 impl Insight {
@@ -37,6 +41,7 @@ impl Insight {
             exports: Exports::default(),
             connections_high_ms: Arc::default(),
             imports: ImportJobs::default(),
+            merges: RestoreDesk::default(),
         }
     }
 }

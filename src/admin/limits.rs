@@ -60,6 +60,10 @@ pub const DISK_PRESSED_PERCENT: u64 = 50;
 
 /// Messages that may be named when texts are put back; without names all of the channel are meant.
 pub const RESTORE_NAMED_MESSAGES_MAX: usize = 10_000;
+/// Messages that may wait for the search index before a merge pauses.
+pub(crate) const MERGE_INDEX_BACKLOG_MAX: usize = 100_000;
+/// A merge's pause while the server or the search index is busy, in milliseconds.
+pub(crate) const MERGE_PAUSE_MS: u64 = 20;
 /// Next runs of one schedule that are told before it is saved: a month of nightly ones, and a moment of work.
 pub const BACKUP_PREVIEW_RUNS_MAX: u64 = 50;
 

@@ -29,6 +29,7 @@ pub(crate) mod log;
 mod log_messages;
 pub(crate) mod media;
 mod members;
+mod merge;
 mod mlps;
 mod output;
 pub mod pair;
@@ -150,6 +151,8 @@ pub enum Command {
     Backup(backup::BackupArgs),
     /// Restore a data directory from a backup
     Restore(restore::RestoreArgs),
+    /// Merge lost messages from a backup, a quarantine or a replaced data directory
+    Merge(merge::MergeArgs),
     /// Run a restore drill: restore a backup to a scratch directory and verify it
     Drill(drill::DrillArgs),
     /// Benchmark this machine with real clients and connections, verifying every message
@@ -218,6 +221,7 @@ pub fn run() -> ExitCode {
         Command::Log(args) => log::run(&cli.global, &args, &output),
         Command::Backup(args) => backup::run(&cli.global, &args, &output),
         Command::Restore(args) => restore::run(&cli.global, &args, &output),
+        Command::Merge(args) => merge::run(&cli.global, &args, &output),
         Command::Drill(args) => drill::run(&cli.global, &args, &output),
         Command::Bench(args) => bench::run(&args, &output),
         Command::Init(args) => init::run(&cli.global, &args, &output),

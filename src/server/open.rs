@@ -290,7 +290,9 @@ async fn start_node(dir: &DataDir, pair: &PairService, told: Told) -> Result<(No
 /// Where backups are opened to put texts back; what an interrupted job has left there is removed.
 fn swept_scratch(data: &Path) -> PathBuf {
     let scratch = data.join("scratch");
-    if let Err(error) = holdfast_backup::restore::live::sweep(&scratch) {
+    if let Err(error) =
+        holdfast_backup::restore::live::sweep(&scratch).and(holdfast_backup::restore::merge::sweep(&scratch))
+    {
         tracing::warn!(%error, "cannot remove the leftover files of an interrupted job");
     }
     scratch

@@ -5,6 +5,7 @@ mod apps;
 mod assistants;
 mod exports;
 mod imports;
+mod merges;
 mod retention;
 mod security;
 mod sites;
@@ -167,6 +168,7 @@ pub(crate) fn all() -> Vec<Route> {
         safety(),
         cluster(),
         imports::routes(),
+        merges::routes(),
         security::routes(),
         voice_calls::routes(),
         sites::routes(),

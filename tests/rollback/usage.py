@@ -39,6 +39,7 @@ EXEMPT = {
         "* admin/conflicts/*",
         "* admin/policies/*",
         "* admin/restore/checklist/*",
+        "* admin/restore/merge*",
     ],
     "races with the job that it cancels": [
         "DELETE admin/backups/jobs/*",

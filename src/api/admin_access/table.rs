@@ -71,6 +71,8 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/phones", Normal(System)),
     ("/admin/policies", Normal(System)),
     ("/admin/restore", Normal(System)),
+    ("/admin/restore/merge", Sensitive(System)),
+    ("/admin/restore/merge/preview", Normal(System)),
     ("/admin/restore/server", Sensitive(System)),
     ("/admin/restore/server/look", Routine),
     ("/admin/retention", Normal(Compliance)),

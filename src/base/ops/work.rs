@@ -19,6 +19,7 @@ use crate::clock::now_ms;
 /// | `backup_cleanup` | job | removes backups that the retention does not keep |
 /// | `backup_drill` | job | restores a backup for a test |
 /// | `restore_messages` | job | puts texts of messages back from a backup |
+/// | `merge_history` | job | merges lost messages from a backup or a directory |
 /// | `restore_server` | job | restores a whole server from the set-up page |
 /// | `log_check` | job | reads the operation log through, because somebody asked |
 /// | `people_import` | job | creates accounts from the file `about` |
@@ -73,6 +74,7 @@ pub enum WorkName {
     HistoryExport,
     HistoryImport,
     Retention,
+    MergeHistory,
 }
 
 impl WorkName {
@@ -85,6 +87,7 @@ impl WorkName {
             Self::BackupCleanup => "backup_cleanup",
             Self::BackupDrill => "backup_drill",
             Self::RestoreMessages => "restore_messages",
+            Self::MergeHistory => "merge_history",
             Self::RestoreServer => "restore_server",
             Self::LogCheck => "log_check",
             Self::PeopleImport => "people_import",
@@ -120,6 +123,7 @@ impl WorkName {
             | Self::BackupCleanup
             | Self::BackupDrill
             | Self::RestoreMessages
+            | Self::MergeHistory
             | Self::RestoreServer
             | Self::LogCheck
             | Self::HistoryExport

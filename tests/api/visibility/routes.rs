@@ -197,6 +197,8 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/admin/import", Admins),
     ("/admin/import/accounts", Admins),
     ("/admin/people/import/result", Absent(&Admins)),
+    ("/admin/restore/merge", Absent(&Admins)),
+    ("/admin/restore/merge/sources", Admins),
     ("/admin/restore/messages", Absent(&Admins)),
     ("/admin/restore/server", Absent(&Owners)),
 ];

@@ -1687,6 +1687,62 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/restore/merge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The newest merge or preview of this node. While it compares (`placing`), its progress counts conversations instead of bytes. */
+        get: operations["get_merge"];
+        put?: never;
+        /**
+         * Starts to merge the messages that only the source has. Deletions, erasures and expiry still hold, and nobody is notified. Repeating
+         *     it adds nothing twice.
+         */
+        post: operations["start_merge"];
+        /** Cancels the merge or preview. What was merged stays. */
+        delete: operations["cancel_merge"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/restore/merge/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Starts a preview: it reads and verifies the source, and counts by conversation what a merge would do. */
+        post: operations["preview_merge"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/restore/merge/sources": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The quarantines and replaced data directories of this node. */
+        get: operations["get_merge_sources"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/restore/messages": {
         parameters: {
             query?: never;
@@ -11756,6 +11812,99 @@ export interface components {
             /** @description Those that reach nobody, in the order of the text. */
             unreached: components["schemas"]["UnreachedMention"][];
         };
+        /** @description What is merged; with a dry run, what would be. */
+        MergeCounts: {
+            /**
+             * Format: int64
+             * @description Messages of this server that are deleted, because they were deleted in the source.
+             */
+            deletions: number;
+            /**
+             * Format: int64
+             * @description Messages of this server that get a newer text.
+             */
+            edits: number;
+            /**
+             * Format: int64
+             * @description Versions, votes and other evidence that are added to e-discovery.
+             */
+            evidence: number;
+            /**
+             * Format: int64
+             * @description Their files.
+             */
+            files: number;
+            /** @description What is not merged. */
+            left_out: components["schemas"]["MergeLeftOut"][];
+            /**
+             * Format: int64
+             * @description Added messages.
+             */
+            messages: number;
+            /**
+             * Format: int64
+             * @description Messages that this server has already.
+             */
+            present: number;
+        };
+        /** @description How often one reason applies. */
+        MergeLeftOut: {
+            /**
+             * Format: int64
+             * @description The count.
+             */
+            count: number;
+            /** @description The source must be kept because of it. */
+            keeps_source: boolean;
+            /** @description The reason. */
+            reason: components["schemas"]["MergeReason"];
+        };
+        /**
+         * @description Why something is not merged.
+         * @enum {string}
+         */
+        MergeReason: "deleted_here" | "deleted_in_source" | "erased" | "expired" | "changed_here" | "only_add" | "marks" | "file_missing" | "file_skipped" | "too_large" | "evidence_uncovered" | "evidence_released" | "maybe_deleted" | "records_unplaced" | "unreadable" | "holds_missing" | "erasures_missing";
+        /** @description What a merge has done, or would do. */
+        MergeReport: {
+            /** @description The usernames in the source of the accounts that are added. They are disabled and have no password. */
+            accounts: string[];
+            /** @description The conversations in which something is merged or left out, those with the most messages first. */
+            conversations: components["schemas"]["MergedConversation"][];
+            /** @description The source has something that could not be merged, and must be kept. */
+            keep_source: boolean;
+            /** @description The backup's name, or the directory. */
+            source: string;
+            /** @description The counts of all conversations, and of what belongs to none. */
+            totals: components["schemas"]["MergeCounts"];
+        };
+        /** @description What to merge: a backup, a quarantine or a data directory. */
+        MergeRequest: {
+            /** @description The name of a backup, in `target` or in `directory`. */
+            backup?: string | null;
+            /** @description The absolute path of a data directory that no server uses. */
+            data_dir?: string | null;
+            /** @description The backup's repository: an absolute path on the server. */
+            directory?: string | null;
+            /** @description The text of the key file, if the backup is encrypted. It is not stored. */
+            key?: string | null;
+            /** @description Neither edit nor delete the messages that the server has. */
+            only_add?: boolean;
+            /** @description A name in this node's `quarantine/`, or an absolute path. */
+            quarantine?: string | null;
+            /** @description The fingerprint of who must have signed the backup; absent: this server. Only an owner can name another. */
+            signer?: string | null;
+            /** @description Merge a message without its missing or damaged files, instead of leaving it out. */
+            skip_damaged_files?: boolean;
+            /** @description The backup's repository: one of the server's backup targets, by its name. */
+            target?: string | null;
+        };
+        /** @description The directories on this node that can be merged. */
+        MergeSources: {
+            /** @description The paths of data directories that a restore or an update has replaced. */
+            data_dirs: string[];
+            /** @description Names in `quarantine/`. */
+            quarantines: string[];
+        };
         /** @description A channel's fields. */
         MergedChannel: {
             /** @description Read-only and out of the way. */
@@ -11764,6 +11913,24 @@ export interface components {
             name?: string | null;
             /** @description What it is about. */
             topic?: string | null;
+        };
+        /** @description The counts of one conversation and its threads. */
+        MergedConversation: {
+            /** @description The counts. */
+            counts: components["schemas"]["MergeCounts"];
+            /** @description Its ID on this server. */
+            id: string;
+            /** @description Only the source has it. */
+            is_new: boolean;
+            /** @description Its kind. A group is private. */
+            kind: components["schemas"]["ChannelKind"];
+            /** @description Its name in the source, or its people; null for a private conversation of others. */
+            name?: string | null;
+            /**
+             * Format: int64
+             * @description Members of a private conversation who are none in the source, and can read the added messages.
+             */
+            other_readers: number;
         };
         /** @description The fields of the settings. */
         MergedSettings: {
@@ -14874,6 +15041,49 @@ export interface components {
          * @enum {string}
          */
         RestoreJobState: "running" | "done" | "failed";
+        /** @description A job that restores. */
+        RestoreJob_MergeReport: {
+            /**
+             * Format: int64
+             * @description Stored bytes read so far; while opening, the share of them that is loaded.
+             */
+            bytes_done: number;
+            /**
+             * Format: int64
+             * @description Stored bytes to read in all.
+             */
+            bytes_total: number;
+            /** @description It only says what would happen. */
+            dry_run: boolean;
+            /**
+             * Format: int64
+             * @description When it ended; null: it runs.
+             */
+            ended_ms?: number | null;
+            failure?: null | components["schemas"]["RestoreJobFailure"];
+            /** @description What a merge has done, or would do. */
+            report?: {
+                /** @description The usernames in the source of the accounts that are added. They are disabled and have no password. */
+                accounts: string[];
+                /** @description The conversations in which something is merged or left out, those with the most messages first. */
+                conversations: components["schemas"]["MergedConversation"][];
+                /** @description The source has something that could not be merged, and must be kept. */
+                keep_source: boolean;
+                /** @description The backup's name, or the directory. */
+                source: string;
+                /** @description The counts of all conversations, and of what belongs to none. */
+                totals: components["schemas"]["MergeCounts"];
+            };
+            /** @description What it does. */
+            stage: components["schemas"]["RestoreStage"];
+            /**
+             * Format: int64
+             * @description When it began, in Unix milliseconds.
+             */
+            started_ms: number;
+            /** @description How it stands. */
+            state: components["schemas"]["RestoreJobState"];
+        };
         /** @description A job that restores. */
         RestoreJob_MessagesRestored: {
             /**
@@ -20559,6 +20769,128 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_merge: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RestoreJob_MergeReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    start_merge: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MergeRequest"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RestoreJob_MergeReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    cancel_merge: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    preview_merge: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MergeRequest"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RestoreJob_MergeReport"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_merge_sources: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MergeSources"];
+                };
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];

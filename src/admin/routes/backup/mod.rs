@@ -3,6 +3,7 @@
 pub(crate) mod backup_previews;
 pub(crate) mod backup_settings;
 pub(crate) mod backups;
+pub(crate) mod merges;
 pub(crate) mod restores;
 pub(crate) mod server_restore;
 
@@ -27,6 +28,9 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(backups::pause))
         .routes(routes!(backups::resume))
         .routes(routes!(restores::look, restores::begin, restores::cancel))
+        .routes(routes!(merges::job, merges::begin, merges::cancel))
+        .routes(routes!(merges::preview))
+        .routes(routes!(merges::sources))
         .routes(routes!(restores::checklist))
         .routes(routes!(restores::dismiss_task))
         .routes(routes!(backup_previews::schedule))

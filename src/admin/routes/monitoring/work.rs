@@ -40,6 +40,9 @@ fn all(app: &AdminState, pair: Option<&PairStatus>) -> Result<Vec<Work>, ApiErro
     items.extend(app.backups.jobs().iter().map(of_backup));
     items.extend(app.backups.coming()?.into_iter().map(of_coming));
     items.extend(app.restores.look().map(|job| of_restore(WorkName::RestoreMessages, &job)));
+    // Most of a merge is not measured in bytes.
+    let merge = app.insight.merges.look().map(|job| of_restore(WorkName::MergeHistory, &job));
+    items.extend(merge.map(|work| Work { progress: None, ..work }));
     items.extend(app.first_run.look().map(|job| of_restore(WorkName::RestoreServer, &job)));
     items.extend(app.history_imports.work());
     items.extend(app.insight.exports.work());
