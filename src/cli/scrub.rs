@@ -60,6 +60,12 @@ fn text(status: &Value) -> String {
             output::table(&rows)
         ));
     }
+    if items(&status["nodes"]).iter().any(|node| node["reason"] == "leftovers") {
+        lines.push(
+            "A folder can be the last copy of evidence under a legal hold. Run `holdfast merge --data-dir FOLDER` before you delete it."
+                .to_owned(),
+        );
+    }
     lines.join("\n")
 }
 
@@ -71,7 +77,7 @@ fn row(kind: &str, place: &Value) -> Vec<String> {
         "unmerged" => "open conflicts or unmerged records",
         "peer" => "waits for another node",
         "backup" => "waits for a backup of the log",
-        "leftovers" => "review and delete these folders",
+        "leftovers" => "merge, review and delete these folders",
         "unreported" => "has not reported a newer scrub",
         "retention" => "older backups have not expired",
         "append_only" => "append-only: delete older backups there",

@@ -14,6 +14,10 @@ use super::finding::{Finding, FindingCode as Code};
 use crate::AdminState;
 use crate::limits::{CONNECTIONS_HIGH_SHOWN_MS, STORED_CERTIFICATE_WARN_SECONDS};
 
+/// Follows the findings that ask an admin to delete a folder, also without a hold: not every admin may know of one.
+const LAST_COPY_UNDER_HOLD: &str = " A folder that was set aside can be the last copy of evidence under a legal hold: run \
+                                    `holdfast merge --data-dir FOLDER` before you delete it.";
+
 pub(super) fn findings(app: &AdminState, now_ms: u64) -> Result<Vec<Finding>, ApiError> {
     let ending = certificates(app)?.into_iter().filter_map(|(name, dates)| {
         let date = jiff::Timestamp::from_second(next_end(&dates, (now_ms / 1_000) as i64)?).ok()?;
@@ -43,6 +47,8 @@ pub(super) fn findings(app: &AdminState, now_ms: u64) -> Result<Vec<Finding>, Ap
     let mut found = Vec::from_iter(
         listed.map(|(code, text, names)| Finding::new(code, format!("{text}: {}.", names.join("; "))).about(names)),
     );
+    let asks_to_delete = |finding: &&mut Finding| matches!(finding.code, Code::ScrubLate | Code::FoldersSetAside);
+    found.iter_mut().filter(asks_to_delete).for_each(|finding| finding.detail.push_str(LAST_COPY_UNDER_HOLD));
     let high_ms = app.insight.connections_high_ms.load(Ordering::Relaxed);
     if high_ms > 0 && now_ms.abs_diff(high_ms) < CONNECTIONS_HIGH_SHOWN_MS {
         let text = "Within the last day, this node used 80% or more of its connections. At the limit, new ones wait. Raise \
