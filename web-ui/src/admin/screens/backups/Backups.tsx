@@ -22,6 +22,7 @@ import { Targets } from "./targets/Targets";
 
 // The first that has a code says it.
 offerErrorTexts("backups.codes");
+offerErrorTexts("backups.merge.codes");
 offerErrorTexts("restore.errors");
 
 const TABS = {

@@ -24,7 +24,12 @@ export const useBackups = (target: string | undefined) =>
 export const useDrills = (target: string | undefined) =>
   useRead([ALL, "drills", target], () => calls.drills(target ?? ""), { enabled: target !== undefined });
 /** Read again and again for as long as it is at work. */
-function useWork<T>(key: readonly unknown[], read: () => Promise<T>, isAtWork: (found: T) => boolean, enabled = true) {
+export function useWork<T>(
+  key: readonly unknown[],
+  read: () => Promise<T>,
+  isAtWork: (found: T) => boolean,
+  enabled = true,
+) {
   const known = useQueryClient().getQueryData<T>(key);
   const moves = known === undefined || isAtWork(known);
   return useRead(key, read, { enabled, ...(moves ? { everyMs: LIVE_MS / 2 } : {}) });

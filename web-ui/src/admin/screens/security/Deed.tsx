@@ -52,6 +52,7 @@ export function Deed({ act }: { act: Act }) {
     target: text(record, "target") || t("console.unknown"),
     backup: text(record, "backup") || text(record, "text"),
     file: text(record, "file"),
+    source: text(record, "source"),
     scope: words(`security.scope.${text(record, "scope")}`) ?? text(record, "scope"),
     purpose: words(`security.purpose.${text(record, "subject")}`) ?? text(record, "subject"),
     from: text(record, "from"),

@@ -111,7 +111,7 @@ export const ACTS = {
   conflict: ["record", "resolve"],
   server: ["set_up", "restore"],
   restore: ["dismiss_task"],
-  history: ["import", "import_finish"],
+  history: ["import", "import_finish", "merge", "merge_finish"],
   export: ["start", "finish", "download"],
   approval: ["request", "approve", "approve_alone", "reject", "withdraw", "use", "reopen"],
   retention: ["update", "resume"],

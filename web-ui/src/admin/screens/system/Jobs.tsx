@@ -16,6 +16,7 @@ import { State, type Tone } from "../../ui/State";
 import { Table } from "../../ui/Table";
 import { When } from "../../ui/When";
 import { useWords } from "../../words";
+import { cancelMerge } from "../backups/restore/merge-calls";
 import { cancelImport } from "../transfer/calls";
 import { cancelJob, stopImport, stopMessagesRestore, stopServerRestore, type Work, work } from "./calls";
 import { type Machine, useEach, useMachineName, useMachines } from "./machines";
@@ -143,6 +144,7 @@ function stopOf({ machine, work: { name, id } }: Row): (() => Promise<unknown>) 
   if (!machine.own) return null;
   if (name === "people_import") return stopImport;
   if (name === "history_import") return cancelImport;
+  if (name === "merge_history") return cancelMerge;
   if (name === "restore_messages") return stopMessagesRestore;
   return name === "restore_server" ? stopServerRestore : null;
 }

@@ -3,10 +3,11 @@ import { useTranslation } from "react-i18next";
 import { useAccess } from "../../../access";
 import { useAddress } from "../../../address";
 import { Card } from "../../../ui/Page";
+import { Merge } from "./Merge";
 import { ServerRestore } from "./ServerRestore";
 import { TextsRestore } from "./TextsRestore";
 
-const WHAT = ["messages", "server"] as const;
+const WHAT = ["messages", "merge", "server"] as const;
 
 export function Restore() {
   const { t } = useTranslation();
@@ -29,6 +30,7 @@ export function Restore() {
         ))}
       </fieldset>
       {what === "server" ? <ServerRestore /> : what === "messages" ? <TextsRestore /> : null}
+      {what === "merge" ? <Merge /> : null}
     </>
   );
 }
