@@ -16,13 +16,13 @@ use crate::support::sites::text;
 use crate::support::{Answer, Command, Finished, Options, Person, Server, until};
 
 /// The recipient of exports.
-pub(super) struct Counsel {
+pub(crate) struct Counsel {
     folder: tempfile::TempDir,
     public_key: String,
 }
 
 impl Counsel {
-    pub(super) async fn new() -> Self {
+    pub(crate) async fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let made =
             Command::new(&["hold", "keygen", "--out", text(&folder.path().join("key")), "--json"]).run().await.json();
@@ -48,7 +48,7 @@ impl Counsel {
     }
 
     /// Gets an export from the command line.
-    pub(super) async fn obtain(&self, server: &Server, approver: &Person, terms: &[&str]) -> Export {
+    pub(crate) async fn obtain(&self, server: &Server, approver: &Person, terms: &[&str]) -> Export {
         let line =
             [&["--json", "hold", "request", "--recipient", &self.public_key, "--reason", "Case"], terms].concat();
         let request = server.command(&line).run().await.json();
@@ -67,7 +67,7 @@ async fn approve(by: &Person, request: &Value) -> Answer {
         .await
 }
 
-async fn erase(owner: &Person, user: &str, delete_messages: bool) -> Value {
+pub(crate) async fn erase(owner: &Person, user: &str, delete_messages: bool) -> Value {
     let body = json!({"user_id": user, "delete_messages": delete_messages, "reason": "Request"});
     let request = owner.api.post("/admin/erasures", body).await.expect(201);
     approve(owner, &request).await.expect(200);

@@ -14,7 +14,7 @@ mod chat;
 mod conflicts;
 mod contract;
 mod devices;
-mod discovery;
+pub(crate) mod discovery;
 mod disk;
 mod duties;
 mod events;

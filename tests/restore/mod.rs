@@ -7,6 +7,7 @@ mod first_run;
 mod in_use;
 mod lost_pair;
 mod manual;
+mod merge;
 mod messages;
 mod uploads;
 mod versions;

@@ -1,0 +1,110 @@
+//! Deletions, erasures and expiry hold through a merge, and held evidence comes back.
+
+use super::*;
+use crate::api::discovery::{Counsel, erase};
+use crate::support::retention::{Clock, expire, shorten};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn what_was_deleted_or_erased_on_either_side_stays_gone() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, member, channel) = (machine.owner.clone(), machine.member.clone(), machine.channel.clone());
+    let (here, there) = (owner.invite("member", &[&channel]).await, owner.invite("member", &[&channel]).await);
+    owner.add_backup_target(&machine.path("backups")).await;
+    let (deleted_here, deleted_there) = (owner.say(&channel, "one").await, owner.say(&channel, "two").await);
+    let edited_twice = owner.say(&channel, "three").await;
+    machine.snapshot().await;
+    owner.change(&edited_twice, Some("three, there")).await;
+    let withdrawn = member.say(&channel, "withdrawn").await;
+    let root = here.say(&channel, "erased here").await;
+    member.say(&owner.thread(&channel, root["seq"].as_u64().unwrap()).await, "an answer").await;
+    there.say(&channel, "erased there").await;
+    let older = newest_backup(&owner).await;
+    member.change(&withdrawn, None).await;
+    owner.change(&deleted_there, None).await;
+    let newer = newest_backup(&owner).await;
+    erase(&owner, &there.id, true).await;
+    newest_backup(&owner).await;
+    machine.roll_back().await;
+
+    owner.change(&deleted_here, None).await;
+    owner.change(&edited_twice, Some("three, here")).await;
+    erase(&owner, &here.id, true).await;
+    let report = preview_and_merge(&machine.server, &["--target", "disk", "--backup", &newer, "--only-add"]).await;
+    let reasons = json!({
+        "deleted_here": 1, "deleted_in_source": 1, "erased": 2, "changed_here": 1, "only_add": 1, "erasures_missing": 1,
+    });
+    assert_eq!((left_out(&report), texts(&owner, &channel).await), (reasons, vec!["two".into(), "three, here".into()]));
+    assert_eq!(merge(&machine.server, &["--target", "disk", "--backup", &newer]).await["totals"]["deletions"], 1);
+    assert_eq!(merge(&machine.server, &["--target", "disk", "--backup", &older]).await["totals"]["messages"], 0);
+    let all = seen(&owner, &channel).await;
+    let left = all.iter().filter_map(|message| message["body"].as_str()).filter(|body| !body.is_empty());
+    assert_eq!(Vec::from_iter(left), ["three, here", "an answer"]);
+    machine.server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn expired_spans_stay_gone() {
+    let clock = Clock::new();
+    let mut machine = Machine::new(clock.options(Options::plain())).await;
+    let (owner, channel) = (machine.owner.clone(), machine.channel.clone());
+    owner.say(&channel, "old and shared").await;
+    machine.snapshot().await;
+    owner.say(&channel, "old and lost").await;
+    clock.set(8);
+    owner.say(&channel, "recent and lost").await;
+    machine.server.stop().await;
+    clock.set(0);
+    machine.server.restart().await;
+    let lost = machine.roll_back().await;
+    shorten(&machine.server, &channel, 5).await;
+    clock.set(8);
+    expire(&machine.server).await;
+    owner.until_texts(&channel, &[]).await;
+    assert_eq!(left_out(&merge(&machine.server, &["--data-dir", text(&lost)]).await), json!({"expired": 2}));
+    assert_eq!(texts(&owner, &channel).await, ["recent and lost"]);
+    machine.server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn held_evidence_returns_to_e_discovery_or_the_source_must_be_kept() {
+    let (mut machine, counsel) = (Machine::new(Options::plain()).await, Counsel::new().await);
+    let (owner, member, channel) = (machine.owner.clone(), machine.member.clone(), machine.channel.clone());
+    let shared = member.say(&channel, "first").await;
+    machine.snapshot().await;
+    let hold = json!({"name": "Case", "user_ids": [member.id]});
+    owner.api.post("/admin/holds", hold.clone()).await.expect(201);
+    let private = member.channel("private", &[]).await;
+    member.change(&member.say(&private, "zqdeleted").await, None).await;
+    member.change(&send_file(&member, &private, "a.txt", b"zqfile").await, None).await;
+    member.change(&shared, Some("zqedit")).await;
+    let lost = machine.roll_back().await;
+    member.change(&shared, None).await;
+
+    let source = ["--data-dir", text(&lost)];
+    let report = preview_and_merge(&machine.server, &source).await;
+    assert!(left_out(&report)["evidence_uncovered"].as_u64() >= Some(3), "{report:#}");
+    assert_eq!((&left_out(&report)["holds_missing"], &report["keep_source"]), (&json!(1), &json!(true)));
+    let shown = machine.server.command(&[&["merge"], &source[..]].concat()).run().await;
+    assert!(shown.expect(0).stdout.contains("Keep the source"), "{shown:?}");
+
+    owner.api.post("/admin/holds", hold).await.expect(201);
+    let report = merge(&machine.server, &source).await;
+    assert_eq!((left_out(&report), &report["keep_source"]), (json!({"deleted_here": 1}), &json!(false)));
+    let export = counsel.obtain(&machine.server, &owner, &["--user", &member.username]).await;
+    assert_eq!(["zqdeleted", "zqfile", "zqedit"].map(|word| export.contains(word)), [true; 3]);
+    assert!(texts(&member, &private).await.is_empty() && texts(&member, &channel).await.is_empty());
+
+    // With separation of duties, the system admin learns of no hold.
+    let system = machine.server.independent_user("system1", "admin").await;
+    machine.server.independent_user("security1", "admin").await;
+    machine.server.independent_user("audit1", "auditor").await;
+    for duty in ["system", "security", "audit"] {
+        machine.server.command(&["duty", "assign", &format!("{duty}1"), duty]).run().await.expect(0);
+    }
+    let last_report = async || system.api.get("/admin/restore/merge").await.expect(200)["report"].take();
+    assert!(last_report().await["totals"]["evidence"].as_u64() >= Some(3));
+    machine.server.command(&["duty", "on"]).run().await.expect(0);
+    assert_eq!(last_report().await["totals"]["evidence"], 0);
+    assert_eq!(merge(&machine.server, &source).await["totals"]["evidence"], 0, "it is there once");
+    machine.server.stop().await;
+}
