@@ -9,8 +9,9 @@ use holdfast_backup::crypt::{Identity, read_identities};
 use holdfast_backup::manifest::{BackupKind, Manifest};
 use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::{
-    self, Catalogue, Moment, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
+    self, Catalogue, Moment, Purpose, RestoreError, RestoreOptions, RestorePreview, RestoreReport, Stage,
 };
+use holdfast_backup::service::HistorySummary;
 use holdfast_base::input::time::{machine_zone, moment, shown};
 use holdfast_base::ops::owner::Owner;
 use holdfast_base::ops::startup;
@@ -22,6 +23,7 @@ use tokio_util::sync::CancellationToken;
 use super::admin_client::AdminClient;
 use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
+use super::restore_purpose::{Answers, check_rehearsal, split_warning};
 use super::{CliError, Global, Output};
 use crate::limits;
 
@@ -40,13 +42,16 @@ pub(crate) struct From {
     /// Accept only backups signed by this key, as `holdfast backup list` prints it
     #[arg(long, value_name = "FINGERPRINT")]
     pub signer: Option<String>,
+    /// Use only this history, if the repository has several; `holdfast restore --list` shows them
+    #[arg(long, value_name = "ID")]
+    pub history: Option<String>,
 }
 
 impl From {
     /// The repository. Called within a tokio runtime.
     pub(super) fn repository(&self) -> Result<Repository, CliError> {
         // Nothing is ever deleted through it.
-        Ok(Repository::new(self.place.open()?, true))
+        Ok(Repository::new(self.place.open()?, true).in_history(self.history.clone()))
     }
 
     /// The private keys.
@@ -64,9 +69,12 @@ new directory is moved into place atomically at the end.
 After a restore, all users are signed out and the server runs as a single node.
 Set up the pair again with `holdfast pair invite`.
 
+On a terminal, it asks whether the restored server replaces the original or is
+a rehearsal, unless --replace-original or --rehearsal is given.
+
 Examples:
   holdfast restore --from /mnt/usb/backups --list
-      list the backups
+      list the backups, their histories and the times that can be restored
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --dry-run
       show what would be restored and how long it would take
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --key key.txt
@@ -76,6 +84,8 @@ Examples:
       restore to that point in time
   holdfast restore --target-file store.toml --data /srv/holdfast --key key.txt
       restore from S3, WebDAV or SFTP on a new machine
+  holdfast restore --from /mnt/usb/backups --data /srv/rehearsal --rehearsal
+      restore a copy that is safe to run beside the original
   holdfast serve --data /srv/holdfast
       then start the server
   holdfast restore --from /mnt/usb/backups --data /srv/holdfast --live \\
@@ -108,6 +118,8 @@ pub struct RestoreArgs {
     /// Move the existing contents of the data directory aside (never deletes them)
     #[arg(long, conflicts_with = "live")]
     force: bool,
+    #[command(flatten)]
+    answers: Answers,
     /// Skip and list files that are missing or damaged in the backup
     #[arg(long, conflicts_with = "live")]
     skip_damaged_files: bool,
@@ -157,6 +169,8 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         skip_damaged_files: args.skip_damaged_files,
         in_use: None,
     };
+    let acts = !args.list && !args.dry_run;
+    let purpose = if acts { args.answers.complete(&global.data, args.force, output)? } else { args.answers.purpose() };
     let progress = Said::new();
     blocking(|cancel| {
         let options = prepare(args.from.repository()?);
@@ -165,20 +179,22 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         }
         let tell = |at: restore::Progress| progress.say(at);
         if args.dry_run {
-            let preview = restore::preview(&options, &tell, cancel).map_err(|e| refused(&e))?;
+            let mut preview = restore::preview(&options, &tell, cancel).map_err(|e| refused(&e))?;
+            preview.warnings.extend(split_warning(&global.data));
             output.show(&preview, &preview_text(&preview))?;
-            // What is in the way of the restore is in the way of the rehearsal, but only after it has said all it knows.
+            check_rehearsal(&global.data, purpose)?;
+            // What is in the way of the restore is in the way of the dry run, but only after it has said all it knows.
             return restore::check_place(&options, &preview).map_err(|e| refused(&e));
         }
         // The new directory takes the place of the one that was made for the service.
         let is_of_service = global.data == service_data(Path::new("/"));
         let of_service = || is_of_service.then(|| Owner::other_than_root(Path::new(SERVICE_HOME))).flatten();
         let owner = Owner::other_than_root(&global.data).or_else(of_service);
-        let report = restore::restore(&options, &tell, cancel).map_err(|e| refused(&e))?;
+        let report = restore::restore_for(&options, purpose, &tell, cancel).map_err(|e| refused(&e))?;
         if let Some(owner) = owner {
             owner.give(&options.destination).map_err(CliError::failed)?;
         }
-        output.show(&report, &report_text(&report, &options))
+        output.show(&report, &report_text(&report, &options, purpose))
     })
 }
 
@@ -265,6 +281,7 @@ fn live(global: &Global, args: &RestoreArgs, output: &Output) -> Result<(), CliE
     let ids: Vec<String> = args.message.iter().map(u64::to_string).collect();
     let body = json!({
         "directory": directory, "target": args.target, "key": args.from.key.as_deref().map(text_of).transpose()?, "signer": args.from.signer,
+        "history": args.from.history,
         "channel_id": args.channel.unwrap_or(0).to_string(), "as_of_ms": as_of_ms,
         "message_ids": (!ids.is_empty()).then_some(ids), "overwrite": args.overwrite, "dry_run": args.dry_run,
     });
@@ -306,8 +323,10 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
     let mut catalogue =
         Catalogue::list(options.repository.place(), options.signer.as_deref()).map_err(|e| refused(&e))?;
     let (mut rows, mut all) =
-        (vec![["name", "kind", "until record", "until", "stored"].map(str::to_owned).to_vec()], Vec::new());
+        (vec![["name", "kind", "until record", "until", "stored", "history"].map(str::to_owned).to_vec()], Vec::new());
     for name in catalogue.names().to_vec() {
+        let contents = catalogue.contents();
+        let history = contents.find(&name).and_then(|at| Some(contents.histories.of_backup(at)?.id.clone()));
         let found = catalogue.manifest(&name).map(|(manifest, _)| manifest);
         let kind = |manifest: &Manifest| if manifest.kind == BackupKind::Full { "full" } else { "incremental" };
         match found {
@@ -319,20 +338,24 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
                     // Whoever asks for this second gets all of it.
                     time(manifest.until.at_ms.next_multiple_of(1_000)),
                     format!("{:.1} MB", manifest.stored_bytes as f64 / 1e6),
+                    history.clone().unwrap_or_default(),
                 ]);
                 all.push(json!({
                     "name": name, "kind": manifest.kind, "until_index": manifest.until.index,
                     "until_ms": manifest.until.at_ms, "stored_bytes": manifest.stored_bytes,
-                    "encrypted": manifest.is_encrypted(),
+                    "encrypted": manifest.is_encrypted(), "history": history,
                 }));
             }
             Err(error) => {
-                rows.push(vec![name.clone(), "DAMAGED".to_owned(), error.to_string()]);
+                let what = if error.code() == "manifest_wrong_signer" { "other signer" } else { "DAMAGED" };
+                rows.push(vec![name.clone(), what.to_owned(), error.to_string()]);
                 all.push(json!({ "name": name, "error": { "code": error.code(), "text": error.to_string() } }));
             }
         }
     }
-    output.show(&json!({ "backups": all }), &super::output::table(&rows))
+    let histories = HistorySummary::all(catalogue.contents());
+    let text = super::output::table(&rows) + &super::backup::histories::history_table(&histories);
+    output.show(&json!({ "backups": all, "histories": histories }), &text)
 }
 
 fn preview_text(preview: &RestorePreview) -> String {
@@ -370,7 +393,7 @@ fn preview_text(preview: &RestorePreview) -> String {
     text
 }
 
-fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
+fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option<Purpose>) -> String {
     let counts = &report.counts;
     let mut text = format!(
         "Restored {:?} as of {} (record {}) from backup {}, signed by {}\n  {}, {}, {}, {}\n  \
@@ -397,7 +420,10 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions) -> String {
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
     text.push_str(&format!("\nStart the server:  holdfast serve --data {}\n", options.destination.display()));
-    if report.site_paused {
+    let is_rehearsal = purpose == Some(Purpose::Rehearsal);
+    if report.site_paused && is_rehearsal {
+        text.push_str("This is the rehearsal of one of several sites. Only owners can sign in.\n");
+    } else if report.site_paused {
         text.push_str("This is one of several sites. Only owners can sign in until you run:  holdfast site resume\n");
     } else {
         text.push_str("All users must sign in again.\n");

@@ -4,11 +4,15 @@
 
 mod checklist;
 mod first_run;
+mod histories;
 mod in_use;
 mod lost_pair;
 mod manual;
 mod merge;
 mod messages;
+mod purpose;
+mod rehearsal;
+mod report;
 mod uploads;
 mod versions;
 

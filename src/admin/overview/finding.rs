@@ -26,15 +26,18 @@ pub(crate) enum FindingLevel {
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
+/// `backup_last_copy`, `backups_vanished` \[the target, each\],
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
-/// Warning: `exposed` \[the active node\], `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
+/// Warning: `exposed` \[the active node\], `rehearsal`,
+/// `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
 /// `cluster_link_down` \[pairs of nodes\], `policy_differs`, `policy_left_behind` \[settings with their values and nodes, each\],
 /// `site_lost`, `site_unreachable`, `site_unlinked`,
 /// `site_behind`, `site_gap`, `site_too_new`, `site_refused`, `site_clock` \[each the site\], `site_conflicts`,
 /// `backup_damaged`, `backup_failing`, `backup_too_old`, `target_unreachable`, `backup_small`, `drill_too_old` \[the target, each\],
+/// `drill_failed`, `repository_foreign`, `backup_other_history` \[the target, each\], `restore_unconfirmed`, `backup_key_untested`,
 /// `backup_key_missing`, `backup_schedule_unreadable`, `log_trimmed`, `drill_key_missing`, `backup_alarm` \[the target, if it is of one\],
 /// `certificate_ends`, `ca_certificate_ends`, `certificate_other_host` \[hosts\], `pair_certificate_ends`, `clock_differs` \[nodes\], `conflicts_open`,
 /// `files_not_scanned`, `virus_found` \[files\], `names_double` \[sign-in names\], `webhooks_failing` \[names of outgoing webhooks\],
@@ -62,6 +65,10 @@ pub enum FindingCode {
     RecordsLost,
     /// Data that may exist nowhere else is in quarantine, and was not merged.
     RecordsUnmerged,
+    /// Backups have records that this server lacks.
+    BackupLastCopy,
+    /// Backups that retention keeps are gone from a target.
+    BackupsVanished,
     /// Nobody can write, as no node is active.
     NoActive,
     /// The same: the active node is silent, and this one has not taken over.
@@ -100,6 +107,8 @@ pub enum FindingCode {
     CaCertificateExpired,
     /// One node alone has the latest messages.
     Exposed,
+    /// This server is a restored copy that contacts no other system.
+    Rehearsal,
     /// The standby is not heard.
     StandbySilent,
     /// Nobody would take over by itself, for another reason.
@@ -164,6 +173,16 @@ pub enum FindingCode {
     RestorePhones,
     /// The newest backup lacks files that messages refer to.
     BackupFilesMissing,
+    /// A backup failed its drill, and none has passed since.
+    DrillFailed,
+    /// A target has another installation's backups, so none is made there.
+    RepositoryForeign,
+    /// Backups of another history may have records that this server lacks.
+    BackupOtherHistory,
+    /// This server was restored, and no admin has said that it replaces the original.
+    RestoreUnconfirmed,
+    /// No drill has used the private key of the encrypted backups.
+    BackupKeyUntested,
     /// The newest backup is damaged.
     BackupDamaged,
     /// The last backup failed.
@@ -320,11 +339,26 @@ impl FindingCode {
         )
     }
 
+    /// Whether a rehearsal causes it, or refuses what would end it.
+    pub(crate) const fn is_expected_in_rehearsal(self) -> bool {
+        matches!(
+            self,
+            Self::SitePaused | Self::RestoreStandby | Self::RestorePhones | Self::FeedBehind | Self::WebhooksFailing
+        )
+    }
+
     /// The code of an alarm of the backups.
     pub(crate) fn of_alarm(code: &str) -> Self {
         match code {
             "backup_damaged" => Self::BackupDamaged,
             "backup_files_missing" => Self::BackupFilesMissing,
+            "backup_last_copy" => Self::BackupLastCopy,
+            "backups_vanished" => Self::BackupsVanished,
+            "backup_other_history" => Self::BackupOtherHistory,
+            "repository_foreign" => Self::RepositoryForeign,
+            "restore_unconfirmed" => Self::RestoreUnconfirmed,
+            "drill_failed" => Self::DrillFailed,
+            "backup_key_untested" => Self::BackupKeyUntested,
             "backup_failing" => Self::BackupFailing,
             "backup_too_old" => Self::BackupTooOld,
             "target_unreachable" => Self::TargetUnreachable,
@@ -382,6 +416,16 @@ pub struct StartNotice {
     pub code: FindingCode,
     /// In words.
     pub text: String,
+}
+
+impl StartNotice {
+    /// The notice of a rehearsal.
+    #[must_use]
+    pub fn rehearsal() -> Self {
+        let text = "This server is a rehearsal: it writes to no backup target, and contacts no peer, site, mail server or webhook. \
+                    Nothing that is written here is kept. To replace the original, restore again with --replace-original.";
+        Self { code: FindingCode::Rehearsal, text: text.to_owned() }
+    }
 }
 
 #[cfg(test)]
