@@ -8,6 +8,7 @@ mod histories;
 mod in_use;
 mod lost_pair;
 mod manual;
+mod merge;
 mod messages;
 mod purpose;
 mod rehearsal;

@@ -14,6 +14,7 @@ pub mod in_use;
 pub mod live;
 pub mod loss;
 mod machine;
+pub mod merge;
 mod mounted;
 pub mod open;
 pub(crate) mod plan;
