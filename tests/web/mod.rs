@@ -535,3 +535,8 @@ fn with_own_servers(script: &str, ports: usize) {
 fn administrators_keep_files_safe_and_the_audit_log_complete() {
     with_own_servers("data-safety.mjs", 4);
 }
+
+#[test]
+fn an_owner_sees_a_second_backup_history_and_gives_it_up() {
+    with_own_servers("backup-histories.mjs", 2);
+}

@@ -41,6 +41,16 @@ export function shortDate(ms: number): string {
   return formatter("short", { dateStyle: "medium", timeStyle: "short", hourCycle: "h23" }).format(ms);
 }
 
+/** "21 Nov 2026, 14:05:09" */
+export function exactDate(ms: number): string {
+  return formatter("exact", { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" }).format(ms);
+}
+
+/** "21 Nov 2026" */
+export function dateOnly(ms: number): string {
+  return formatter("date", { dateStyle: "medium" }).format(ms);
+}
+
 /** "Saturday, November 21"; with the year when it is not this one. */
 export function dayName(ms: number, nowMs: number): string {
   const sameYear = new Date(ms).getFullYear() === new Date(nowMs).getFullYear();

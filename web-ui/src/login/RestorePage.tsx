@@ -6,8 +6,9 @@ import { useTranslation } from "react-i18next";
 import * as calls from "../api/calls";
 import { ApiError } from "../api/errors";
 import type { SetupRestoreFound, SetupRestoreJob } from "../api/types";
-import { number, shortDate } from "../i18n/format";
+import { number } from "../i18n/format";
 import { offerErrorTexts } from "../ui/error-text";
+import { BackupOptions, RestoredHistory } from "../ui/histories";
 import { KeyField } from "../ui/KeyField";
 import { isPlaceComplete, PLACE_KINDS, PlaceFields, type PlaceKind, type PlaceValues, placeOf } from "../ui/place";
 import { Refused } from "../ui/Refused";
@@ -15,6 +16,7 @@ import { megabytes, RestoreProgress } from "../ui/RestoreProgress";
 import { useFirstProblem } from "./account";
 import { Frame } from "./Frame";
 import { useSubmit } from "./fields";
+import { HistoryChoice } from "./HistoryChoice";
 
 const LOOK_MS = 1_000;
 
@@ -52,7 +54,7 @@ export default function RestorePage({ token, onBack }: { token: string; onBack: 
       onValue={(name, value) => setValues({ ...values, [name]: value })}
       onKey={setKey}
       onBack={onBack}
-      onLook={async () => setFound(await calls.setupRestoreLook(asked()))}
+      onLook={async (history) => setFound(await calls.setupRestoreLook({ ...asked(), history: history ?? null }))}
     />
   );
 }
@@ -65,7 +67,7 @@ function Where(props: {
   onValue: (name: string, value: string) => void;
   onKey: (key: string) => void;
   onBack: () => void;
-  onLook: () => Promise<void>;
+  onLook: (history?: string) => Promise<void>;
 }) {
   const { t } = useTranslation();
   const id = useId();
@@ -103,7 +105,7 @@ function Where(props: {
           hint={(name) => (name === "path" && props.kind === "directory" ? t("restore.directory_hint") : undefined)}
         />
         <KeyField value={props.secretKey} onChange={props.onKey} />
-        <Refused error={error} />
+        <HistoryChoice error={error} onChoose={props.onLook} />
         <div className="hf-row" data-end>
           <Button variant="subtle" onClick={props.onBack}>
             {t("common.back")}
@@ -140,9 +142,10 @@ function Review(props: {
   const [backup, setBackup] = useState(preview.backup);
   const { busy, error, submit } = useSubmit(() => props.onStart(backup));
   const chosen = usable.find((one) => one.name === backup);
+  const { organisation } = props.found.histories.find(({ id }) => id === chosen?.history) ?? preview;
   const locked = (chosen?.encrypted ?? preview.encrypted) && !props.hasKey;
   return (
-    <Frame title={t("restore.found", { organisation: preview.organisation })} subtitle={t("restore.found_hint")}>
+    <Frame title={t("restore.found", { organisation })} subtitle={t("restore.found_hint")}>
       <form onSubmit={submit}>
         <div>
           <label className="lg-field-label" htmlFor={id}>
@@ -154,14 +157,10 @@ function Review(props: {
             value={backup}
             onChange={(event) => setBackup(event.currentTarget.value)}
           >
-            {usable.map((one) => (
-              <option key={one.name} value={one.name}>
-                {shortDate(one.until_ms)}
-                {one.drilled ? ` · ${t("restore.drilled")}` : ""}
-              </option>
-            ))}
+            <BackupOptions backups={usable} histories={props.found.histories} drilled={t("restore.drilled")} />
           </select>
         </div>
+        <RestoredHistory found={props.found} backup={backup} />
         {backup === preview.backup ? (
           <dl className="lg-facts">
             <Line label={t("restore.users")}>{number(preview.users)}</Line>
@@ -178,7 +177,7 @@ function Review(props: {
         ) : null}
         <div>
           <div className="lg-field-label">{t("restore.signer")}</div>
-          <code className="hf-code lg-detail">{preview.signer}</code>
+          <code className="hf-code lg-detail">{chosen?.signer ?? preview.signer}</code>
         </div>
         {damaged > 0 ? (
           <div className="hf-note" data-tone="warn">

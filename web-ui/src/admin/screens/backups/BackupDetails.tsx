@@ -55,11 +55,17 @@ export function BackupDetails({
   if (backup.keep_until_ms)
     facts.push([t("backups.stored.stays_until"), <When key="until" ms={backup.keep_until_ms} />]);
   if (backup.keep_reason) facts.push([t("backups.keep.why"), reasons(backup.keep_reason)]);
+  if (backup.history) facts.push([t("histories.history"), <code key="history">{backup.history}</code>]);
   facts.push([t("backups.stored.signer"), <code key="signer">{backup.signer}</code>]);
   facts.push([t("backups.stored.name"), <code key="name">{backup.name}</code>]);
   return (
     <div className="hf-stack">
       <Facts items={facts} />
+      {backup.last_copy ? (
+        <div className="hf-note" data-tone="warn">
+          {t("backups.histories.errors.backup_last_copy")}
+        </div>
+      ) : null}
       <Refused error={error ? toApiError(error) : null} />
       {canChange ? (
         <div className="bk-buttons">
@@ -74,6 +80,7 @@ export function BackupDetails({
             variant="default"
             leftSection={<Icon name="pin" size={16} />}
             loading={pin.isPending}
+            disabled={backup.last_copy === true}
             title={t("backups.stored.pin_hint")}
             onClick={() => pin.mutate()}
           >

@@ -79,7 +79,18 @@ export default function Backups() {
         value={tab}
         onChange={(next) =>
           change(
-            { tab: next ?? "", do: "", backup: "", job: "", drill: "", what: "", edit: "", from: "" },
+            {
+              tab: next ?? "",
+              do: "",
+              backup: "",
+              job: "",
+              drill: "",
+              what: "",
+              edit: "",
+              from: "",
+              history: "",
+              at: "",
+            },
             { back: true },
           )
         }

@@ -41,7 +41,8 @@ export function Drills() {
   if (!settings || !name) return <Card>{t("backups.target.none")}</Card>;
   const drills = read.data?.drills ?? [];
   const opened = drills.find((drill) => drill.name === params.drill);
-  const needsKey = job?.outcome?.code === "key_missing" || job?.outcome?.code === "key_wrong";
+  const needsKey =
+    (canChange && params.do === "key") || job?.outcome?.code === "key_missing" || job?.outcome?.code === "key_wrong";
   const columns: Column<Drill>[] = [
     { name: t("backups.job.when"), cell: (drill) => <When ms={drill.started_ms || (momentOf(drill.name) ?? 0)} /> },
     { name: t("backups.drill.backup"), cell: ({ backup }) => (backup ? backupName(backup) : t("console.unknown")) },

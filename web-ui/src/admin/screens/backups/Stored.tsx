@@ -3,6 +3,7 @@ import { Button, Modal } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { shortDate } from "../../../i18n/format";
+import { useHistoryName } from "../../../ui/histories";
 import { useAccess } from "../../access";
 import { useAddress } from "../../address";
 import { bytes } from "../../format";
@@ -14,6 +15,7 @@ import { CleanUp } from "./CleanUp";
 import type { Backup, Job } from "./calls";
 import * as calls from "./calls";
 import { isLive, useBackupAct, useBackups, useChosenTarget, useJobs } from "./data";
+import { Histories } from "./histories/Histories";
 import { JobProgress } from "./status/Jobs";
 import { TargetPick } from "./TargetPick";
 import { backupName, useWorkText } from "./words";
@@ -34,6 +36,18 @@ export function verifiedMs(backup: Backup, target: string, jobs: readonly Job[])
 }
 
 export function Stored() {
+  const name = useChosenTarget().target?.name;
+  const { data } = useBackups(name);
+  return (
+    <>
+      {/* The list of the previous target stays while the next one is read. */}
+      {data && data.target === name ? <Histories key={name} {...data} /> : null}
+      <BackupTable />
+    </>
+  );
+}
+
+function BackupTable() {
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const { params, change } = useAddress();
@@ -42,6 +56,8 @@ export function Stored() {
   const workText = useWorkText();
   const name = target?.name;
   const read = useBackups(name);
+  const histories = read.data?.histories ?? [];
+  const historyName = useHistoryName(histories);
   const [shown, setShown] = useState(SHOWN);
   const [cleaning, setCleaning] = useState(false);
   const verify = useBackupAct(() => calls.start({ kind: "verify", backup: null }, name));
@@ -54,6 +70,9 @@ export function Stored() {
       name: t("backups.stored.as_of"),
       cell: (backup) => (backup.damaged ? backupName(backup.name) : shortDate(backup.until_ms)),
     },
+    ...(histories.length > 1
+      ? [{ name: t("histories.history"), cell: ({ history }: Backup) => (history ? historyName(history) : "") }]
+      : []),
     {
       name: t("backups.stored.kind"),
       cell: ({ full, damaged }) =>
@@ -137,6 +156,7 @@ function Marks({ backup, verified }: { backup: Backup; verified: number | null }
   ] as const;
   return (
     <span className="bk-marks">
+      {backup.last_copy ? <State tone="warn">{t("backups.mark.last_copy")}</State> : null}
       {backup.drilled ? <State tone="good">{t("backups.mark.drilled")}</State> : null}
       {words.map((word) => (word ? <span key={word}>{t(`backups.mark.${word}`)}</span> : null))}
     </span>

@@ -17,6 +17,8 @@ export type TargetSpec = Schemas["BackupTargetSpec"];
 export type TestReport = Schemas["BackupTestReport"];
 export type TestFinding = Schemas["BackupTestFinding"];
 export type Backup = Schemas["BackupSummary"];
+export type History = Schemas["BackupHistory"];
+export type Span = Schemas["BackupSpan"];
 export type Drill = Schemas["BackupDrill"];
 export type Job = Schemas["BackupJob"];
 export type JobKind = Schemas["JobKind"];
@@ -57,6 +59,9 @@ export const pin = (target: string, backup: string, pinned: boolean) => {
   const path = `${TARGET}/backups/{backup}/pin` as const;
   return unwrap(pinned ? http.PUT(path, options) : http.DELETE(path, options));
 };
+export const acceptLoss = (target: string, body: Schemas["BackupLossRequest"]) =>
+  unwrap(http.POST(`${TARGET}/losses`, { params: { path: { target } }, body }));
+export const confirmReplacement = () => unwrap(http.POST(`${ADMIN}/replacement`));
 export const drills = (target: string) => unwrap(http.GET(`${TARGET}/drills`, { params: { path: { target } } }));
 
 /** The report byte for byte: its signature covers what the server stored. */

@@ -15,6 +15,11 @@ type Reason =
   | "needed"
   | "days"
   | "append_only"
+  | "last_copy"
+  | "held"
+  | "other_history"
+  | "other_installation"
+  | "ahead"
   | "no_rule"
   | "none";
 
@@ -30,7 +35,12 @@ const SAID: readonly (readonly [RegExp, Reason])[] = [
   [/^(monthly|it is the last of the month .*)$/, "monthly"],
   [/^(needed_by|\S+ (may rest|rests) on it.*)$/, "needed"],
   [/^(too_young|it has to stay for \d+ days.*)$/, "days"],
-  [/^append_only$/, "append_only"],
+  [/^(append_only|the target is append-only)$/, "append_only"],
+  [/^(last_copy|it may be the last copy .*)$/, "last_copy"],
+  [/^(held|it may have evidence .*)$/, "held"],
+  [/^(other_history|the original server may still need it.*)$/, "other_history"],
+  [/^(other_installation|it belongs to another installation)$/, "other_installation"],
+  [/^(ahead|it is ahead of this node)$/, "ahead"],
   [/^no_rule$/, "no_rule"],
   [/^no rule keeps it.*$/, "none"],
 ];

@@ -10,7 +10,7 @@ import { Icon, type IconName } from "../../ui/icons";
 import { State, type Tone } from "../../ui/State";
 import { useWords } from "../../words";
 import type { Finding, Overview } from "./calls";
-import { ACTS, type ActName, FINDINGS, LISTED, titleNames, UNDER_WAY } from "./findings";
+import { ACTS, type ActName, FINDINGS, LISTED, OF_TARGET, titleNames, UNDER_WAY } from "./findings";
 import { Lasts } from "./Lasts";
 import { ClusterProtection, Protection } from "./Protection";
 
@@ -27,6 +27,12 @@ const LEVELS: Record<Finding["level"], Tone> = { info: "work", warning: "warn", 
 function inOrder({ state, findings }: Overview): Finding[] {
   const first = state === "working" ? findings.find(({ code }) => UNDER_WAY.has(code)) : undefined;
   return first ? [first, ...findings.filter((finding) => finding !== first)] : findings;
+}
+
+/** A backup target can have several findings of one code. */
+function keyOf(finding: Finding, earlier: readonly Finding[]): string {
+  const subject = ({ code, names }: Finding) => `${code} ${names.join(" ")}`;
+  return `${subject(finding)} ${earlier.filter((other) => subject(other) === subject(finding)).length}`;
 }
 
 export function Headline({ overview }: { overview: Overview }) {
@@ -61,8 +67,8 @@ export function Headline({ overview }: { overview: Overview }) {
           <details className="ov-others">
             <summary>{t("overview.others", { count: others.length })}</summary>
             <ul>
-              {others.map((finding) => (
-                <li key={`${finding.code} ${finding.names.join(" ")}`}>
+              {others.map((finding, index) => (
+                <li key={keyOf(finding, others.slice(0, index))}>
                   <State tone={LEVELS[finding.level]}>{t(`overview.level.${finding.level}`)}</State>
                   <Told finding={finding} />
                 </li>
@@ -96,7 +102,7 @@ function Told({ finding, main = false }: { finding: Finding; main?: boolean }) {
           ))
         : null}
       <div className="hf-row ov-do">
-        <ActButton act={FINDINGS[finding.code] ?? "support"} main={main} />
+        <ActButton act={FINDINGS[finding.code] ?? "support"} main={main} subject={finding.names[0]} />
         <ManualLink to={`alarms.html#${finding.code}`}>{t("overview.manual")}</ManualLink>
         {finding.since_ms === null ? null : <Lasts sinceMs={finding.since_ms} />}
       </div>
@@ -112,17 +118,18 @@ function Told({ finding, main = false }: { finding: Finding; main?: boolean }) {
 }
 
 /** Leads to the page that mends it. Whoever only reads is led there too, but nothing is begun. */
-export function ActButton({ act, main }: { act: ActName; main: boolean }) {
+export function ActButton({ act, main, subject }: { act: ActName; main: boolean; subject?: string | undefined }) {
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const goTo = useGoTo();
   const [page, params]: readonly [PageName, Record<string, string>] = ACTS[act];
+  const target: Record<string, string> = subject && OF_TARGET.has(act) ? { target: subject } : {};
   const begins = "do" in params;
   return (
     <Button
       size={main ? "md" : "compact-sm"}
       variant={main ? "filled" : "default"}
-      onClick={() => goTo(page, begins && !canChange ? {} : params)}
+      onClick={() => goTo(page, begins && !canChange ? {} : { ...params, ...target })}
     >
       {begins && !canChange ? t("overview.go_to", { page: t(`console.page.${page}`) }) : t(`overview.act.${act}`)}
     </Button>

@@ -20,7 +20,9 @@ export default function OverviewPage() {
       {reading.data ? (
         <>
           <Headline overview={reading.data} />
-          {reading.data.findings.some(({ code }) => code.startsWith("restore_")) ? <RestoreChecklist /> : null}
+          {reading.data.findings.some(({ code }) => code.startsWith("restore_") && code !== "restore_unconfirmed") ? (
+            <RestoreChecklist />
+          ) : null}
           <FirstSteps overview={reading.data} />
           <Tiles overview={reading.data} />
           <Charts />

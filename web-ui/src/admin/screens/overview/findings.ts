@@ -8,6 +8,10 @@ export const ACTS = {
   back_up: ["backups", { do: "backup" }],
   add_target: ["backups", { do: "target" }],
   backups: ["backups", {}],
+  stored_backups: ["backups", { tab: "stored" }],
+  backup_targets: ["backups", { tab: "targets" }],
+  drills: ["backups", { tab: "drills" }],
+  test_key: ["backups", { tab: "drills", do: "key" }],
   add_standby: ["pair", { do: "standby" }],
   pair: ["pair", {}],
   cluster: ["pair", {}],
@@ -41,6 +45,8 @@ export const FINDINGS: Record<string, ActName> = {
   disk_hangs: "support",
   records_lost: "backups",
   records_unmerged: "pair",
+  backup_last_copy: "stored_backups",
+  backups_vanished: "stored_backups",
   no_active: "pair",
   not_taken_over: "pair",
   isolated: "pair",
@@ -93,6 +99,11 @@ export const FINDINGS: Record<string, ActName> = {
   restore_standby: "add_standby",
   restore_phones: "phones",
   backup_files_missing: "files",
+  drill_failed: "drills",
+  repository_foreign: "backup_targets",
+  backup_other_history: "stored_backups",
+  restore_unconfirmed: "backups",
+  backup_key_untested: "test_key",
   backup_damaged: "back_up",
   backup_failing: "backups",
   backup_too_old: "back_up",
@@ -158,6 +169,9 @@ export const FINDINGS: Record<string, ActName> = {
   site_catching_up: "sites",
   site_restored: "sites",
 };
+
+/** These lead to the backup target that the finding names. */
+export const OF_TARGET = new Set<ActName>(["stored_backups", "drills"]);
 
 /** What is under way and ends by itself: while it is, it is what the state speaks of. */
 export const UNDER_WAY = new Set([

@@ -4,8 +4,8 @@ import { Button, NativeSelect, Radio } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { toApiError } from "../../../../api/errors";
-import { shortDate } from "../../../../i18n/format";
 import { Loading } from "../../../../ui/feedback";
+import { BackupOptions } from "../../../../ui/histories";
 import { KeyField } from "../../../../ui/KeyField";
 import { Refused } from "../../../../ui/Refused";
 import { useAccess } from "../../../access";
@@ -14,8 +14,9 @@ import { useRead } from "../../../reading";
 import { Card } from "../../../ui/Page";
 import * as calls from "../calls";
 import { useBackupAct, useBackups, useChosenTarget, usePair } from "../data";
+import { resolveMoment } from "../histories/coverage";
+import { MomentChoice, useMoment } from "../histories/MomentChoice";
 import { TargetPick } from "../TargetPick";
-import { MomentField } from "./MomentField";
 import { ServerRestoreReview } from "./ServerRestoreReview";
 import { ServerRestoreRunning } from "./ServerRestoreRunning";
 
@@ -61,15 +62,19 @@ function Asking({ onBegun }: { onBegun: (job: calls.RestoreJob) => void }) {
   const { target } = useChosenTarget();
   const list = useBackups(target?.name);
   const backups = (list.data?.backups ?? []).filter(({ damaged }) => !damaged).reverse();
-  const [until, setUntil] = useState<Until>(params.from ? "backup" : "newest");
+  const [until, setUntil] = useState<Until>(params.from ? "backup" : params.at ? "time" : "newest");
   const [chosen, setChosen] = useState(params.from ?? "");
-  const [timeMs, setTimeMs] = useState<number | null>(null);
+  const histories = list.data?.histories ?? [];
+  const [moment, setMoment] = useMoment();
+  const time = resolveMoment(histories, moment);
   const [key, setKey] = useState("");
-  const backup = backups.find(({ name }) => name === chosen) ?? backups[0];
+  const preferred = histories.find((history) => history.preferred);
+  const newest = backups.find(({ name }) => name === preferred?.newest) ?? backups[0];
+  const backup = backups.find(({ name }) => name === chosen) ?? newest;
   const asked: calls.RestoreAsked = {
     target: target?.name ?? "",
     ...(until === "backup" && backup ? { backup: backup.name } : {}),
-    ...(until === "time" ? { to_time_ms: timeMs } : {}),
+    ...(until === "time" && time ? { to_time_ms: time.ms, history: time.history ?? null } : {}),
     ...(key.trim() ? { key } : {}),
   };
   const look = useBackupAct(() => calls.lookAtServer(asked));
@@ -77,15 +82,19 @@ function Asking({ onBegun }: { onBegun: (job: calls.RestoreJob) => void }) {
   if (error?.code === "restore_in_pair") return <InPair />;
   if (look.data)
     return <ServerRestoreReview asked={asked} found={look.data} onBack={() => look.reset()} onBegun={onBegun} />;
-  const isEncrypted = (until === "backup" ? backup : backups[0])?.encrypted ?? false;
-  const isIncomplete = (until === "time" && timeMs === null) || (isEncrypted && key.trim() === "");
+  const isEncrypted = (until === "backup" ? backup : newest)?.encrypted ?? false;
+  const isIncomplete = (until === "time" && (!time || list.isPending)) || (isEncrypted && key.trim() === "");
   return (
     <Card title={t("backups.restore.server")} actions={<TargetPick />}>
       <form
         className="hf-stack bk-form"
         onSubmit={(event) => {
           event.preventDefault();
-          look.mutate();
+          // Two installations have no common latest backup; the picker lists both.
+          look.mutate(undefined, {
+            onError: (cause) =>
+              until === "newest" && toApiError(cause).code === "history_ambiguous" && setUntil("backup"),
+          });
         }}
       >
         <Radio.Group label={t("backups.restore.until")} value={until} onChange={(value) => setUntil(value as Until)}>
@@ -100,18 +109,17 @@ function Asking({ onBegun }: { onBegun: (job: calls.RestoreJob) => void }) {
             label={t("restore.as_of")}
             value={backup?.name ?? ""}
             onChange={(event) => setChosen(event.currentTarget.value)}
-            data={backups.map(({ name, until_ms, drilled }) => ({
-              value: name,
-              label: drilled ? `${shortDate(until_ms)} · ${t("backups.mark.drilled")}` : shortDate(until_ms),
-            }))}
-          />
+          >
+            <BackupOptions backups={backups} histories={histories} drilled={t("backups.mark.drilled")} />
+          </NativeSelect>
         ) : null}
         {until === "time" ? (
-          <MomentField
+          <MomentChoice
             label={t("restore.as_of")}
             description={t("backups.restore.device_clock")}
-            value={timeMs}
-            onChange={setTimeMs}
+            histories={histories}
+            value={moment}
+            onChange={setMoment}
           />
         ) : null}
         {isEncrypted ? <KeyField value={key} onChange={setKey} /> : null}

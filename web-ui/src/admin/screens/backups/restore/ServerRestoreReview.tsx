@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ApiError, toApiError } from "../../../../api/errors";
 import { number, shortDate } from "../../../../i18n/format";
+import { HISTORY_WARNING, RestoredHistory } from "../../../../ui/histories";
 import { Refused, Said } from "../../../../ui/Refused";
 import { useAccess } from "../../../access";
 import { bytes, span } from "../../../format";
@@ -12,9 +13,15 @@ import { TypedConfirm } from "../../../ui/TypedConfirm";
 import * as calls from "../calls";
 import { useBackupAct, useJob, useStatus } from "../data";
 import { FollowedJob } from "../FollowedJob";
+import { relevantWarnings } from "../histories/coverage";
 
 /** What the server warns of in English and this page says itself. */
-const SAID_HERE = [/^another server signed/, /^what came after .* will be gone/, /^the restore needs the private key/];
+const SAID_HERE = [
+  /^another server signed/,
+  /^what came after .* will be gone/,
+  /^the restore needs the private key/,
+  HISTORY_WARNING,
+];
 
 export function ServerRestoreReview({
   asked,
@@ -37,7 +44,9 @@ export function ServerRestoreReview({
   const shownMs = Math.min(asked.to_time_ms ?? preview.until_ms, preview.until_ms);
   const until = shortDate(shownMs);
   const signer = status?.signer && status.signer !== preview.signer ? preview.signer : null;
-  const warnings = preview.warnings.filter((text) => !SAID_HERE.some((form) => form.test(text)));
+  const warnings = relevantWarnings(found, asked.to_time_ms).filter(
+    (text) => !SAID_HERE.some((form) => form.test(text)),
+  );
   const isForeign = preview.organisation !== organisation;
   const begin = async () => {
     // The newest backup may be another one by now: what was shown is meant.
@@ -85,6 +94,7 @@ export function ServerRestoreReview({
           </div>
         </Card>
       </Cards>
+      <RestoredHistory found={found} />
       {isForeign ? (
         <div className="hf-note" data-tone="danger">
           {t("backups.review.foreign", { organisation: preview.organisation })}

@@ -14,10 +14,11 @@ import { Card, Facts } from "../../../ui/Page";
 import { Table } from "../../../ui/Table";
 import { useWords } from "../../../words";
 import * as calls from "../calls";
-import { useBackupAct, useChosenTarget, useStatus, useTextsJob } from "../data";
+import { useBackupAct, useBackups, useChosenTarget, useStatus, useTextsJob } from "../data";
+import { resolveMoment } from "../histories/coverage";
+import { MomentChoice, useMoment } from "../histories/MomentChoice";
 import { TargetPick } from "../TargetPick";
 import { failureOf } from "../words";
-import { MomentField } from "./MomentField";
 
 const TYPING_MS = 250;
 /** The server lists no more problems than this. */
@@ -28,7 +29,10 @@ export function TextsRestore() {
   const { target } = useChosenTarget();
   const status = useStatus().data;
   const [channel, setChannel] = useState<{ id: string; name: string } | null>(null);
-  const [timeMs, setTimeMs] = useState<number | null>(null);
+  const histories = useBackups(target?.name).data?.histories ?? [];
+  const own = histories.filter(({ relation }) => relation !== "foreign");
+  const [moment, setMoment] = useMoment();
+  const time = resolveMoment(own, moment);
   const [key, setKey] = useState("");
   const [overwrite, setOverwrite] = useState(false);
   const [asking, setAsking] = useState(false);
@@ -38,17 +42,18 @@ export function TextsRestore() {
     calls.restoreTexts({
       target: target?.name ?? null,
       channel_id: channel?.id ?? "",
-      as_of_ms: timeMs ?? 0,
+      as_of_ms: time?.ms ?? 0,
+      history: time?.history ?? null,
       ...(key.trim() ? { key } : {}),
       signer: status?.signer ?? null,
       overwrite,
       dry_run,
     }),
   );
-  const isReady = target && channel && timeMs !== null && (!encrypted || key.trim() !== "");
+  const isReady = target && channel && time && (!encrypted || key.trim() !== "");
   // What was looked at is what will be done: any change asks for another look.
   const [looked, setLooked] = useState("");
-  const asked = JSON.stringify([target?.name, channel?.id, timeMs, key, overwrite]);
+  const asked = JSON.stringify([target?.name, channel?.id, time, key, overwrite]);
   const begun = begin.data;
   const job = begun && (!latest || latest.started_ms < begun.started_ms) ? begun : latest;
   const isRunning = job?.state === "running";
@@ -66,11 +71,13 @@ export function TextsRestore() {
           }}
         >
           <ChannelField value={channel} onChange={setChannel} />
-          <MomentField
+          <MomentChoice
             label={t("backups.texts.moment")}
             description={t("backups.texts.moment_hint")}
-            value={timeMs}
-            onChange={setTimeMs}
+            histories={histories}
+            usable={own}
+            value={moment}
+            onChange={setMoment}
           />
           {encrypted ? <KeyField value={key} onChange={setKey} /> : null}
           <Checkbox

@@ -7,9 +7,19 @@ import { useAccess } from "../../../access";
 import { type Params, useAddress, useGoTo } from "../../../address";
 import type { Alarm } from "../calls";
 import { useJobs, useStatus } from "../data";
+import { AcceptVanished, ConfirmReplacement } from "../histories/decisions";
+import { recordsText } from "../histories/labels";
 
 /** Where each alarm is dealt with, and the name of the button that leads there. */
-const WAYS: Record<string, { button: "now" | "target" | "stored" | "key" | "schedule" | "drill"; to: Params }> = {
+const WAYS: Record<
+  string,
+  { button: "now" | "target" | "stored" | "key" | "schedule" | "drill" | "histories" | "test_key"; to: Params }
+> = {
+  backup_last_copy: { button: "histories", to: { tab: "stored" } },
+  backup_other_history: { button: "histories", to: { tab: "stored" } },
+  repository_foreign: { button: "target", to: { tab: "targets" } },
+  drill_failed: { button: "drill", to: { tab: "drills" } },
+  backup_key_untested: { button: "test_key", to: { tab: "drills", do: "key" } },
   backup_too_old: { button: "now", to: { do: "backup" } },
   backup_failing: { button: "now", to: { do: "backup" } },
   backup_damaged: { button: "now", to: { do: "backup" } },
@@ -21,12 +31,18 @@ const WAYS: Record<string, { button: "now" | "target" | "stored" | "key" | "sche
   drill_too_old: { button: "drill", to: { tab: "drills" } },
 };
 
+/** The history that an alarm is about. One target can have an alarm of the same code for each, and only the text names it. */
+function lossOf({ text }: Alarm): { id: string; records: number } | null {
+  const [, id, records] = /--history (\S+) --records (\d+)/.exec(text) ?? [];
+  return id ? { id, records: Number(records) } : null;
+}
+
 export function Alarms({ alarms }: { alarms: readonly Alarm[] }) {
   if (alarms.length === 0) return null;
   return (
     <ul className="bk-alarms">
       {alarms.map((alarm) => (
-        <li key={`${alarm.code} ${alarm.target ?? ""}`}>
+        <li key={`${alarm.code} ${alarm.target ?? ""} ${lossOf(alarm)?.id ?? ""} ${lossOf(alarm)?.records ?? ""}`}>
           <OneAlarm alarm={alarm} />
         </li>
       ))}
@@ -62,6 +78,8 @@ function OneAlarm({ alarm }: { alarm: Alarm }) {
           {t("backups.alarm_way.files")}
         </Button>
       ) : null}
+      {alarm.code === "backups_vanished" ? <AcceptVanished target={target} /> : null}
+      {alarm.code === "restore_unconfirmed" ? <ConfirmReplacement /> : null}
       {way && canChange ? (
         <Button
           variant="default"
@@ -77,10 +95,14 @@ function OneAlarm({ alarm }: { alarm: Alarm }) {
 }
 
 /** Why, where a code of the target or of its last job says so. */
-function useCause({ code, target }: Alarm): string | null {
+function useCause(alarm: Alarm): string | null {
+  const { code, target } = alarm;
+  const { t } = useTranslation();
   const errorText = useErrorText();
   const { jobs } = useJobs();
   const status = useStatus().data;
+  const loss = lossOf(alarm);
+  if (loss) return t("backups.histories.loss", { id: loss.id, records: recordsText(t, loss.records) });
   if (code === "target_unreachable") {
     const error = status?.targets.find(({ name }) => name === target)?.error;
     return error && error.code !== "target_unreachable" ? errorText(error) : null;

@@ -12,6 +12,7 @@ export function useTargetState(): (target: TargetStatus) => { tone: Tone; text: 
   const { t } = useTranslation();
   return ({ enabled, error, looked_ms, newest }) => {
     if (!enabled) return { tone: "off", text: t("backups.target_state.off") };
+    if (error?.code === "repository_foreign") return { tone: "bad", text: t("backups.histories.relation.foreign") };
     if (error) return { tone: "bad", text: t("backups.target_state.away") };
     if (!looked_ms) return { tone: "work", text: t("backups.target_state.not_seen") };
     if (newest?.damaged) return { tone: "bad", text: t("backups.target_state.damaged") };
