@@ -60,6 +60,7 @@ use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
 use holdfast_admin::update::service_data;
+use holdfast_base::clock::now_ms;
 use holdfast_base::ops::owner::Owner;
 
 pub use output::{CliError, Output};
@@ -253,11 +254,6 @@ fn as_owner(data: &Path) -> Result<(), CliError> {
     owner
         .take_on(data)
         .map_err(|error| CliError::failed(format!("cannot change the owner of {}: {error}", data.display())))
-}
-
-/// The wall clock in milliseconds since the Unix epoch; 0 when it is set before 1970.
-fn now_ms() -> u64 {
-    u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0)
 }
 
 #[cfg(test)]

@@ -4,11 +4,13 @@ use holdfast_admin::overview::{FindingCode, StartNotice};
 use holdfast_store::node::StartReport;
 use holdfast_store::projection::OpenOutcome;
 
+use super::ServiceOptions;
+
 /// The sentences; `rejoined` are those of a node that has returned to its pair.
-pub(super) fn notices(report: &StartReport, rejoined: Vec<String>, is_rehearsal: bool) -> Vec<StartNotice> {
+pub(super) fn notices(report: &StartReport, rejoined: Vec<String>, options: &ServiceOptions) -> Vec<StartNotice> {
     let mut notices: Vec<StartNotice> =
         rejoined.into_iter().map(|text| StartNotice { code: FindingCode::RecordsSetAside, text }).collect();
-    notices.extend(is_rehearsal.then(StartNotice::rehearsal));
+    notices.extend(options.is_rehearsal.then(StartNotice::rehearsal));
     let mut tell = |code, text| notices.push(StartNotice { code, text });
     if let Some(cut) = report.log.cut_tail.as_ref().filter(|_| report.lost.is_none()) {
         let text = format!(

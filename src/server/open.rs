@@ -79,15 +79,13 @@ impl Service {
         let (tls, face, data) = (open_tls(&options, &reach)?, Face::alone(url.clone()), options.dir.root().to_owned());
         let pair = PairService::open(pair_options(&options, (place, url), (&hub, &face))).map_err(failed)?;
         let (blobs, alone, lone) = (pair.blobs().clone(), pair.is_alone(), pair.is_lone());
-        let (told, derived) = told(&options, hub, (cluster, blobs.clone()))?;
+        let ((told, derived), site) = (told(&options, hub, (cluster, blobs.clone()))?, options.dir.identity().site);
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
-        let (runtime, group) = pair.with_node(node.clone()).map_err(failed)?;
+        let ((runtime, group), socket) = (pair.with_node(node.clone()).map_err(failed)?, options.dir.admin_socket());
         let backups = open_backups(&options, (&node, &group), blobs.clone())?;
-        let pair_thread = start_pair(runtime, &node, lone).await?;
-        let (setup, started_with) =
-            (setup_link(&data, &node, alone)?, notices(&report, rejoined, options.is_rehearsal));
-        let (site, admission, socket) = (options.dir.identity().site, admission(&options), options.dir.admin_socket());
-        let (updates, gossip) = (updates(&options, (&node, &group, &backups)), Gossip::new(&group));
+        let (pair_thread, gossip) = (start_pair(runtime, &node, lone).await?, Gossip::new(&group));
+        let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined, &options));
+        let (admission, updates) = (admission(&options), updates(&options, (&node, &group, &backups)));
         let app = App::new(AppParts {
             phones: told.phones,
             directories: Directories::new(node.clone(), told.names.clone(), gossip.clone()),

@@ -593,6 +593,8 @@ fn backups() -> Vec<Route> {
         route("GET", "/admin/backups/targets/{target}/drills/{drill}", Auditor),
         route("PUT", "/admin/backups/targets/{target}/backups/{backup}/pin", Admin),
         route("DELETE", "/admin/backups/targets/{target}/backups/{backup}/pin", Admin),
+        with_body("POST", "/admin/backups/targets/{target}/losses", Admin, json!({"history": "none", "records": 1})),
+        route("POST", "/admin/backups/replacement", Admin),
         route("GET", "/admin/backups/jobs", Auditor),
         with_body("POST", "/admin/backups/jobs", Admin, job),
         route("GET", "/admin/backups/jobs/{job}", Auditor),

@@ -25,6 +25,8 @@ const NAMES: &[(&str, &str)] = &[
     ("DELETE channels/{}/calls/{}/participants/{}", "remove_call_participant"),
     ("GET admin/calls", "get_call_settings"),
     ("PUT admin/calls", "set_call_settings"),
+    ("POST admin/backups/targets/{}/losses", "accept_backup_loss"),
+    ("POST admin/backups/replacement", "confirm_replacement"),
     ("GET admin/duties", "get_duties"),
     ("PUT admin/duties/holders/{}", "assign_duty"),
     ("PUT admin/duties/separation", "set_separation"),

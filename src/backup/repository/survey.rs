@@ -227,7 +227,9 @@ impl Survey {
         let next = first_record_after(log, tip.until.at_ms).ok().filter(|next| *next > log.first_index());
         let epoch_at = |index: u64| log.position_at(index).ok().map(|position| position.epoch);
         let restart = next.filter(|next| epoch_at(*next) != epoch_at(next - 1)).map(|next| next - 1);
-        let forks = restart.into_iter().chain(self.lineage().end_of(tip.until.epoch));
+        // A rolled-back machine can go on in the same epoch; an end of that epoch after the lost records says nothing about them.
+        let end = self.lineage().end_of(tip.until.epoch).filter(|end| next.is_some_and(|next| *end < next));
+        let forks = restart.into_iter().chain(end);
         forks.filter(|index| (proven..tip.until.index).contains(index)).min().unwrap_or(proven)
     }
 

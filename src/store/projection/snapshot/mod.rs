@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use data_encoding::HEXLOWER;
 use holdfast_core::entry::Digest;
@@ -301,7 +300,7 @@ impl<'a, P: FnMut(Progress)> ChunkWriter<'a, P> {
 
     fn finish(mut self, meta: &Meta, info: SnapshotInfo) -> Result<Manifest, ProjectionError> {
         self.chunk()?;
-        let created_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64;
+        let created_ms = holdfast_base::clock::now_ms();
         let state_hash = HEXLOWER.encode(&self.hash.to_bytes());
         if meta.state_hash != self.hash.to_bytes() {
             // The rows are not what the running hash says: a damaged state must not become a snapshot.
