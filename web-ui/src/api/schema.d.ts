@@ -223,7 +223,7 @@ export interface paths {
         get?: never;
         put?: never;
         /** Confirms that this restored server replaces the original. Restores then prefer its backups, and it prunes the original's. */
-        post: operations["create_admin_backup_replacement"];
+        post: operations["confirm_replacement"];
         delete?: never;
         options?: never;
         head?: never;
@@ -385,7 +385,7 @@ export interface paths {
          * Accepts a loss, and ends its alarm. Retention then applies to the history's backups, except while a legal hold exists. Refused with
          *     `loss_count_differs` unless the count is the current one.
          */
-        post: operations["create_admin_backup_target_losse"];
+        post: operations["accept_backup_loss"];
         delete?: never;
         options?: never;
         head?: never;
@@ -18067,7 +18067,7 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
-    create_admin_backup_replacement: {
+    confirm_replacement: {
         parameters: {
             query?: never;
             header?: never;
@@ -18379,7 +18379,7 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
-    create_admin_backup_target_losse: {
+    accept_backup_loss: {
         parameters: {
             query?: never;
             header?: never;
