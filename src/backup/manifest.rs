@@ -331,6 +331,11 @@ impl Manifest {
         if self.until.at_ms == 0 { self.finished_ms } else { self.until.at_ms }
     }
 
+    /// When it was made. `started_ms` is later than that if its name had to follow one from a clock that was ahead.
+    pub(crate) fn made_ms(&self) -> u64 {
+        self.started_ms.min(self.finished_ms)
+    }
+
     /// The path of a blob of this backup's blob list.
     #[must_use]
     pub fn blob_path(&self, hash: &holdfast_base::blobs::BlobHash) -> String {

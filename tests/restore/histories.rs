@@ -10,7 +10,7 @@ use super::restore;
 use crate::support::backup::back_up_on;
 use crate::support::pair::{admin_get, join, pair_status};
 use crate::support::people::log_in;
-use crate::support::retention::NO_INDEX;
+use crate::support::retention::{Clock, NO_INDEX};
 use crate::support::{Options, PASSWORD, Pair, PairOptions, Person, Server, until};
 
 /// A server with one channel and the target `disk`, which keeps only the newest backup.
@@ -56,7 +56,11 @@ async fn texts(person: &Person, channel: &str) -> Vec<String> {
 
 impl Office {
     async fn open() -> Self {
-        let (server, owner) = Server::start_set_up(options()).await;
+        Self::open_with(options()).await
+    }
+
+    async fn open_with(options: Options) -> Self {
+        let (server, owner) = Server::start_set_up(options).await;
         let (channel, place) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
         let office = Self { server, owner, channel, place };
         std::fs::create_dir(office.folder()).unwrap();
@@ -96,6 +100,19 @@ impl Office {
 
     async fn sign_in(&self, server: &Server) -> Person {
         Person::from_answer(&server.api(), &log_in(&server.api(), &self.owner.username, PASSWORD).await.json())
+    }
+
+    /// Stops the server for a copy of its machine, or to put that back.
+    async fn snapshot(&mut self, put_back: bool) {
+        let (image, data) = (self.place.path().join("image"), self.server.data().to_owned());
+        self.server.stop().await;
+        if put_back {
+            copy(&image, &data)
+        } else {
+            copy(&data, &image)
+        }
+        self.server.start_again().await;
+        self.owner = self.sign_in(&self.server).await;
     }
 
     /// Restores over the server's own data.
@@ -139,18 +156,11 @@ fn accept(history: &Value) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rolled_back_machine_keeps_the_last_copy_until_an_admin_confirms_the_count() {
     let mut office = Office::open().await;
-    let image = office.place.path().join("image");
-    office.server.stop().await;
-    copy(office.server.data(), &image);
-    office.server.start_again().await;
-    office.owner = office.sign_in(&office.server).await;
+    office.snapshot(false).await;
     office.say("lost").await;
     let during = moment().await;
     let last = office.back_up(false).await;
-    office.server.stop().await;
-    copy(&image, office.server.data());
-    office.server.start_again().await;
-    office.owner = office.sign_in(&office.server).await;
+    office.snapshot(true).await;
 
     let alarm = until("the alarm at the start", async || office.owner.finding("backup_last_copy").await).await;
     assert_eq!(alarm["level"], "critical");
@@ -376,12 +386,152 @@ async fn promote_counts_the_records_that_a_target_has_and_names_one_that_is_gone
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_of_a_standby_that_was_filled_from_a_snapshot_joins_those_of_the_active_node() {
-    let office = Office::open().await;
+    let pair = PairOptions::alone();
+    let office = Office::open_with(pair.server(0)).await;
     office.say("after the snapshot").await;
     office.back_up(false).await;
     office.say("before the standby").await;
-    let standby = join(&office.server, options()).await;
+    let standby = join(&office.server, pair.server(1)).await;
     until("it is filled", async || (pair_status(office.server.data()).await?["protected"] == true).then_some(())).await;
     assert!(run(&standby, "backup now").await.contains("it goes on from"));
     assert_eq!(office.restored(&[]).await.unwrap(), ["first", "after the snapshot", "before the standby"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_spare_is_told_from_the_first() {
+    let office = Office::open().await;
+    for name in ["one", "two"] {
+        office.say(name).await;
+        office.back_up(true).await;
+        let (last, data) = (office.back_up(true).await, office.place.path().join(name));
+        restore(&office.folder(), &data).run().await.expect(0);
+        let spare = Server::start(options().data(&data)).await;
+        run(&spare, "backup set --keep-hourly 0").await;
+        for _ in 0..2 {
+            office.sign_in(&spare).await.say(&office.channel, "test").await;
+            run(&spare, "backup now").await;
+        }
+        assert!(office.sign_in(&spare).await.finding("restore_unconfirmed").await.is_some(), "{name}");
+        run(&spare, "backup now --full").await;
+        run(&spare, "backup prune disk").await;
+        assert!(office.folder().join(format!("manifests/{last}.json")).exists(), "{name}");
+        drop(spare);
+        for _ in 0..20 {
+            office.say("production").await;
+        }
+        office.back_up(false).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replacement_that_was_given_up_is_not_restored_even_if_its_clock_was_ahead() {
+    let (clock, mut office) = (Clock::new(), Office::open().await);
+    let data = office.place.path().join("replacement");
+    office.server.stop().await;
+    restore(&office.folder(), &data).argument("--replace-original").run().await.expect(0);
+    clock.set(365);
+    let replacement = Server::start(clock.options(options().data(&data))).await;
+    run(&replacement, "backup set --keep-last 9").await;
+    run(&replacement, "backup now").await;
+    drop(replacement);
+
+    office.server.start_again().await;
+    office.owner = office.sign_in(&office.server).await;
+    run(&office.server, &accept(&office.history("lost").await)).await;
+    office.say("the original again").await;
+    office.back_up(false).await;
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "the original again"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn daily_backups_are_kept_after_one_with_a_clock_that_was_ahead() {
+    let clock = Clock::new();
+    let mut office = Office::open_with(clock.options(options())).await;
+    run(&office.server, "backup set --keep-daily 7").await;
+    let mut made = Vec::new();
+    for days in [365, 1, 2, 3] {
+        clock.set(days);
+        office.owner = office.sign_in(&office.server).await;
+        made.push(office.back_up(true).await);
+    }
+    for backup in &made {
+        assert!(office.keeps(backup).await, "{backup} of {made:?}");
+    }
+    assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pinned_backup_that_is_gone_and_one_that_lacks_a_part_have_vanished() {
+    let office = Office::open().await;
+    let pinned = office.back_up(true).await;
+    run(&office.server, &format!("backup pin disk {pinned}")).await;
+    run(&office.server, "backup set --keep-last 2").await;
+    for text in ["second", "third"] {
+        office.say(text).await;
+        office.back_up(true).await;
+    }
+    run(&office.server, "backup prune disk").await;
+    std::fs::remove_file(office.folder().join(format!("manifests/{pinned}.json"))).unwrap();
+    std::fs::remove_dir_all(office.folder().join("snapshots")).unwrap();
+    run(&office.server, "backup set --keep-last 3").await;
+    office.back_up(false).await;
+    assert_eq!(office.alarms().await, ["backups_vanished"]);
+    run(&office.server, "backup accept-loss disk --vanished 3").await;
+    assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_that_was_rolled_back_is_named_and_must_be_placed_again() {
+    let mut office = Office::open().await;
+    let place = format!("hold place Case --channel {}", office.channel);
+    office.snapshot(false).await;
+    run(&office.server, &place).await;
+    office.owner.change(&office.owner.say(&office.channel, "evidence").await, None).await;
+    let last = office.back_up(false).await;
+    office.snapshot(true).await;
+    office.back_up(false).await;
+
+    let alarm = office.owner.finding("backup_last_copy").await.unwrap();
+    assert!(alarm["detail"].as_str().unwrap().contains("lacks 1 legal holds"), "{alarm}");
+    let accept = accept(&office.history("lost").await);
+    assert!(refused(&office.server, &accept).await.contains("Place the hold again"));
+    run(&office.server, &place).await;
+    run(&office.server, &accept).await;
+    office.back_up(true).await;
+    run(&office.server, &format!("backup prune --from {} --keep-last 1", office.folder().display())).await;
+    assert!(office.keeps(&last).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_drill_is_an_alarm_when_the_target_does_not_take_its_report() {
+    let office = Office::open().await;
+    let chunk =
+        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
+    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
+    let drills = office.folder().join("drills");
+    std::os::unix::fs::symlink("nowhere", &drills).unwrap();
+    assert!(refused(&office.server, "backup drill disk").await.contains("could not be stored"));
+    std::fs::remove_file(drills).unwrap();
+    office.back_up(false).await;
+    assert_eq!(office.alarms().await, ["drill_failed"]);
+    run(&office.server, "backup drill disk").await;
+    assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_standby_that_returns_does_not_miss_what_the_active_node_has_pruned() {
+    let pair = PairOptions::alone();
+    let office = Office::open_with(pair.server(0)).await;
+    let mut standby = join(&office.server, pair.server(1)).await;
+    let is_protected = async || (pair_status(office.server.data()).await?["protected"] == true).then_some(());
+    until("it is filled", is_protected).await;
+    run(&standby, "backup now --full").await;
+    standby.stop().await;
+    office.say("alone").await;
+    office.back_up(true).await;
+    run(&office.server, "backup prune disk").await;
+    standby.start_again().await;
+    until("it is back", is_protected).await;
+    run(&standby, "backup now").await;
+    assert_eq!(admin_get(standby.data(), "/admin/backups").await.unwrap()["alarms"], json!([]));
 }

@@ -527,6 +527,7 @@ const NAMES_NOT_PLACES: &[&str] = &[
     // Examples of what people type.
     "https://chat.example.lan",
     "https://store.example.lan",
+    "https://chat.store.example.lan",
     "https://portal.example.lan",
     "https://files.example.lan",
     "https://cloud.example.lan",

@@ -323,7 +323,7 @@ impl Run<'_> {
             organisation: self.source.facts.organisation.clone(),
             node: self.source.facts.node,
             started_ms,
-            finished_ms: now_ms().max(started_ms),
+            finished_ms: now_ms(),
             log_first,
             until,
             state_hash: Some(HEXLOWER.encode(&state_hash)),

@@ -1,7 +1,7 @@
 //! What a repository has, read once and then kept current: a refresh lists four folders, and fetches and parses only what has changed.
 //! Must never keep a manifest whose file has changed.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use holdfast_base::workers;
@@ -14,7 +14,7 @@ use super::{Cache, Drill, Listed, Place, drills};
 use crate::limits::{
     BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_MARKER_BYTES_MAX, BACKUP_WORKERS_MAX,
 };
-use crate::manifest::{FORK_EXTENSION, HISTORIES, Manifest};
+use crate::manifest::{BackupKind, FORK_EXTENSION, HISTORIES, Manifest, top_folder};
 use crate::target::{Stored, TargetError};
 
 /// The content of a pin that the last-copy guard has set. Its length tells it from an admin's.
@@ -245,6 +245,27 @@ impl Contents {
         };
         let markers = self.markers.iter().filter_map(|(_, marker)| marker.as_ref()).filter(is_signed);
         markers.map(|marker| (marker.cluster.as_str(), &marker.statement)).collect()
+    }
+
+    /// The names of those of these backups, given in order, that lack a part or depend on one that does. No part is read.
+    pub(crate) fn incomplete(&self, place: &dyn Place, backups: &[usize]) -> Result<Vec<String>, TargetError> {
+        let parts = |at: &usize| self.manifest(*at).into_iter().flat_map(|manifest| &manifest.parts);
+        let mut sizes = HashMap::new();
+        for folder in HashSet::<&str>::from_iter(backups.iter().flat_map(parts).map(|part| top_folder(&part.path))) {
+            sizes.extend(place.list(folder)?.into_iter().map(|file| (file.path, file.size)));
+        }
+        let mut found = BTreeSet::new();
+        for at in backups {
+            let is_incremental = self.manifest(*at).is_some_and(|one| one.kind == BackupKind::Incremental);
+            let below = self.histories.links[*at].ancestor.filter(|_| is_incremental);
+            let mut is_lacking = below.is_some_and(|below| found.contains(&below));
+            // A listing may lag behind, and another node may be pruning.
+            if let Some(part) = parts(at).find(|part| !is_lacking && sizes.get(&part.path) != Some(&part.size)) {
+                is_lacking = place.size(&part.path)? != Some(part.size) && place.size(self.path(*at))?.is_some();
+            }
+            found.extend(is_lacking.then_some(*at));
+        }
+        Ok(found.into_iter().map(|at| self.listed[at].name.clone()).collect())
     }
 
     /// The position of a backup in the listing.

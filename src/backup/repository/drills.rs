@@ -2,6 +2,9 @@
 //! signed by a stranger: retention and alarms rest on them.
 
 use std::collections::HashSet;
+use std::path::Path;
+
+use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 
 use holdfast_base::workers;
 
@@ -113,4 +116,18 @@ impl Repository {
             Err(error) => Err(error),
         }
     }
+}
+
+/// In the repository's scratch folder.
+const UNSTORED: &str = "failed-drill.json";
+
+/// The report of a failed drill that the target did not take.
+pub(super) fn unstored(scratch: &Path) -> Option<DrillReport> {
+    serde_json::from_slice(&std::fs::read(scratch.join(UNSTORED)).ok()?).ok()
+}
+
+/// Keeps the report of a failed drill on this machine.
+pub(crate) fn keep_unstored(scratch: &Path, report: &DrillReport) -> std::io::Result<()> {
+    create_private_dir(scratch)?;
+    write_private(&scratch.join(UNSTORED), &serde_json::to_vec(report)?)
 }

@@ -46,6 +46,8 @@ pub struct History {
     pub(crate) is_side: bool,
     /// A later restore was confirmed to replace it.
     pub(crate) is_replaced: bool,
+    /// An admin has given up its newest records.
+    pub(crate) is_given_up: bool,
 }
 
 impl History {
@@ -60,8 +62,8 @@ impl History {
     }
 
     /// Orders the histories of one installation: a restore takes the greatest.
-    pub(crate) fn rank(&self) -> (bool, bool, usize) {
-        (!self.is_side, !self.is_replaced, self.tip())
+    pub(crate) fn rank(&self) -> (bool, bool, bool, usize) {
+        (!self.is_side, !self.is_given_up, !self.is_replaced, self.tip())
     }
 }
 
@@ -112,7 +114,7 @@ impl Histories {
             match statement {
                 Statement::History(beginning) => histories.note_beginning(cluster, beginning),
                 Statement::Accepted(accepted) => histories.note_acceptance(listed, cluster, accepted),
-                Statement::Replacement { .. } | Statement::Vanished { .. } => {}
+                Statement::Replacement { .. } | Statement::Vanished { .. } | Statement::Hold { .. } => {}
             }
         }
         histories.rank(listed, statements);
@@ -179,6 +181,7 @@ impl Histories {
             is_unconfirmed: false,
             is_side: false,
             is_replaced: false,
+            is_given_up: false,
         });
         self.all.len() - 1
     }
@@ -211,22 +214,31 @@ impl Histories {
                 _ => None,
             })
             .collect();
-        let mut order = Vec::from_iter(0..self.all.len());
-        order.sort_by_key(|at| self.all[*at].restore());
+        // By the backup that each restore followed: its ID comes from a clock that may have been wrong.
+        let place = |one: &History| {
+            let begun = restore_beginning(statements, (&one.cluster, one.restore()));
+            (begun.map(|begun| &begun.after), one.restore())
+        };
+        let (places, mut order) = (Vec::from_iter(self.all.iter().map(place)), Vec::from_iter(0..self.all.len()));
+        order.sort_by_key(|at| places[*at]);
         for at in order {
             let (cluster, restore) = (self.all[at].cluster.clone(), self.all[at].restore());
-            let originals = || self.all.iter().filter(|one| one.cluster == cluster && one.restore() < restore);
+            let is_original = |other: &usize| self.all[*other].cluster == cluster && places[*other] < places[at];
+            let originals = Vec::from_iter((0..self.all.len()).filter(is_original));
             let is_confirmed = confirmed.contains(&(cluster.as_str(), restore));
             let beginning = restore_beginning(statements, (&cluster, restore)).filter(|_| !is_confirmed);
             let went_on = |one: &History, after: &str| {
                 let tip = &listed[one.tip()];
                 *tip.name > *after || tip.manifest.as_ref().is_ok_and(|tip| first_id_at(tip.until.at_ms) > restore)
             };
-            let is_side =
-                beginning.is_some_and(|begun| originals().any(|one| !one.is_side && went_on(one, &begun.after)));
-            (self.all[at].is_unconfirmed, self.all[at].is_side) = (beginning.is_some(), is_side);
-            for original in self.all.iter_mut().filter(|one| one.cluster == cluster && one.restore() < restore) {
-                original.is_replaced |= is_confirmed;
+            let mut earlier = originals.iter().map(|original| &self.all[*original]);
+            let is_side = beginning.is_some_and(|begun| earlier.any(|one| !one.is_side && went_on(one, &begun.after)));
+            let history = &mut self.all[at];
+            let is_given_up = self.links[history.tip()].is_accepted;
+            (history.is_unconfirmed, history.is_side, history.is_given_up) =
+                (beginning.is_some(), is_side, is_given_up);
+            for original in originals {
+                self.all[original].is_replaced |= is_confirmed && !is_given_up;
             }
         }
     }

@@ -54,6 +54,11 @@ pub(crate) enum Statement {
     Vanished {
         backups: Vec<String>,
     },
+    /// The backups after this one may have the evidence of a legal hold. It says nothing of whom or what the hold is about.
+    Hold {
+        id: u64,
+        after: String,
+    },
 }
 
 /// A statement about one installation's backups.

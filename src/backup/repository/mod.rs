@@ -5,7 +5,7 @@ mod cache;
 pub(crate) mod chain;
 mod contents;
 pub(crate) mod decide;
-mod drills;
+pub(crate) mod drills;
 pub(crate) mod histories;
 pub(crate) mod markers;
 mod place;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::super::manifest::BackupKind;
+use super::super::manifest::{BackupKind, Manifest};
 use super::Listed;
 
 /// How many stay. Of hours, days, weeks and months the newest backup of each of the last so many that have one.
@@ -47,7 +47,7 @@ impl From<&Listed> for Candidate {
         let incremental = manifest.filter(|manifest| manifest.kind == BackupKind::Incremental);
         Self {
             name: listed.name.clone(),
-            at_ms: manifest.map_or(0, |manifest| manifest.started_ms),
+            at_ms: manifest.map_or(0, Manifest::made_ms),
             pinned: listed.pinned,
             drilled: listed.drilled,
             rests_on: incremental.and_then(|manifest| Some(manifest.previous.as_ref()?.name.clone())),

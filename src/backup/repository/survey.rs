@@ -1,6 +1,7 @@
 //! A repository as one server sees it: which backups have only records that the server has, which history it continues, and which
 //! backups may be the last copy of something. Must never call a backup the server's own against the evidence of its log.
 
+use std::collections::HashSet;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
@@ -14,10 +15,11 @@ use holdfast_store::oplog::{Lineage, LogReader};
 use holdfast_store::projection::{Applied, Projection};
 use serde::{Deserialize, Serialize};
 
-use super::Contents;
 use super::histories::{History, generation, restore_beginning};
 use super::markers::Statement;
+use super::{Contents, drills};
 use crate::BackupError;
+use crate::drill::DrillReport;
 use crate::limits::BACKUP_REMEMBERED_MAX;
 use crate::manifest::Manifest;
 use crate::restore::loss::{first_later, first_record_after};
@@ -36,8 +38,8 @@ pub(crate) struct Server {
     pub(crate) is_replacement: bool,
     /// It leads, so records that it lacks will not reach it by replication.
     pub(crate) leads: bool,
-    /// A legal hold is in force.
-    pub(crate) has_hold: bool,
+    /// The IDs of its legal holds, each with whether it is in force.
+    pub(crate) holds: Vec<(u64, bool)>,
 }
 
 impl Server {
@@ -55,8 +57,13 @@ impl Server {
             restore: state.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id),
             is_replacement: false,
             leads: false,
-            has_hold: !holds::active(state)?.is_empty(),
+            holds: holds::all(state)?.into_iter().map(|(id, hold)| (id, !hold.released)).collect(),
         })
+    }
+
+    /// Whether a legal hold is in force.
+    pub(crate) fn has_hold(&self) -> bool {
+        self.holds.iter().any(|(_, is_active)| *is_active)
     }
 }
 
@@ -124,6 +131,8 @@ pub(crate) struct Survey {
     pub(crate) server: Server,
     pub(crate) verdicts: Vec<Verdict>,
     pub(crate) losses: Vec<Loss>,
+    /// A failed drill whose report the target did not take.
+    pub(crate) unstored_drill: Option<DrillReport>,
     remembered: Remembered,
     lineage: OnceLock<Lineage>,
 }
@@ -137,6 +146,7 @@ impl Survey {
             server,
             verdicts,
             losses: Vec::new(),
+            unstored_drill: drills::unstored(scratch),
             remembered,
             lineage: OnceLock::new(),
         };
@@ -162,6 +172,12 @@ impl Survey {
         generation(self.server.applied.epoch)
     }
 
+    /// Whether a history comes from a restore that is not in the server's past. Two restores of one backup have the same epoch.
+    fn is_of_another_restore(&self, history: &History) -> bool {
+        history.generation >= self.generation()
+            && history.beginning.as_ref().is_some_and(|beginning| beginning.restore != self.server.restore)
+    }
+
     fn judge(&self, at: usize, manifest: &Manifest) -> Verdict {
         let (server, until, name) = (&self.server, &manifest.until, &self.contents.listed[at].name);
         if manifest.cluster != server.cluster {
@@ -174,6 +190,10 @@ impl Survey {
                 false => Verdict::Lacking,
             };
         }
+        let history = self.contents.histories.of_backup(at);
+        if server.applied.index > 0 && history.is_some_and(|history| self.is_of_another_restore(history)) {
+            return Verdict::Lacking;
+        }
         if until.index > server.log.last_durable_index() {
             let is_same_line = generation(until.epoch) == self.generation() || server.applied.index == 0;
             let will_come = !server.leads && is_same_line && server.applied.epoch <= until.epoch;
@@ -181,14 +201,20 @@ impl Survey {
         }
         // The log is trimmed or damaged there.
         let epoch = self.lineage().epoch_at(until.index);
-        if epoch.is_some_and(|epoch| epoch != until.epoch) || self.remembered.lost.iter().any(|(lost, _)| lost == name)
-        {
+        // Epochs only grow, so that of a later record is a bound.
+        let bound = self.lineage().epoch_at(until.index.max(server.log.first_index() - 1));
+        let is_other =
+            epoch.is_some_and(|epoch| epoch != until.epoch) || bound.is_some_and(|bound| bound < until.epoch);
+        if is_other || self.remembered.lost.iter().any(|(lost, _)| lost == name) {
             return Verdict::Lacking;
         }
         if self.remembered.own.iter().any(|(own, chain)| own == name && *chain == until.chain) {
             return Verdict::Own;
         }
-        let is_tip = self.contents.histories.of_backup(at).is_some_and(|history| history.tip() == at);
+        // What a spare machine wrote is nobody else's, unless a later backup there is.
+        let is_spare =
+            |one: &History| one.is_unconfirmed && one.backups.iter().all(|at| self.verdicts[*at] != Verdict::Own);
+        let is_tip = history.is_some_and(|history| history.tip() == at || epoch.is_none() && is_spare(history));
         // A rolled-back machine can repeat an epoch, but then it does not remember the backups that it has made since.
         let is_forgotten = manifest.knows_histories() && manifest.node == server.node;
         let is_doubtful = epoch.is_none() || is_forgotten || self.contents.histories.links[at].is_abandoned;
@@ -292,7 +318,8 @@ impl Survey {
 
     /// Whether a backup was made since the server's last restore.
     pub(crate) fn is_since_restore(&self, at: usize) -> bool {
-        self.contents.histories.of_backup(at).is_some_and(|history| history.generation == self.generation())
+        let history = self.contents.histories.of_backup(at);
+        history.is_some_and(|history| history.generation == self.generation() && !self.is_of_another_restore(history))
     }
 
     /// The history that the server continues; `None`: its next backup begins one.
@@ -333,6 +360,20 @@ impl Survey {
             || restore_beginning(&self.contents.statements(), (&server.cluster, server.restore)).is_some()
     }
 
+    /// How many legal holds the backups of a loss may have that the server never heard of. An accepted loss settles the earlier ones.
+    pub(crate) fn holds_lacking(&self, loss: &Loss) -> usize {
+        let statements = self.contents.statements();
+        let own = || statements.iter().filter(|(cluster, _)| *cluster == self.server.cluster).map(|(_, one)| *one);
+        let is_settled = |after: &str| own().any(|one| matches!(one, Statement::Accepted(done) if *done.last > *after));
+        let lacking = own().filter_map(|one| match one {
+            Statement::Hold { id, after } if *after < self.contents.listed[loss.last].name && !is_settled(after) => {
+                Some(*id).filter(|id| self.server.holds.iter().all(|(known, _)| known != id))
+            }
+            _ => None,
+        });
+        if loss.kind == LossKind::RestoredCopy { 0 } else { HashSet::<u64>::from_iter(lacking).len() }
+    }
+
     /// Whether a backup is one of those of a loss.
     pub(crate) fn is_in(&self, loss: &Loss, at: usize) -> bool {
         let links = &self.contents.histories.links;
@@ -341,7 +382,7 @@ impl Survey {
 
     /// Whether a backup stays because it may be the last copy of something.
     pub(crate) fn is_guarded(&self, at: usize) -> bool {
-        let is_released = self.contents.histories.links[at].is_accepted && !self.server.has_hold;
+        let is_released = self.contents.histories.links[at].is_accepted && !self.server.has_hold();
         matches!(self.verdicts[at], Verdict::Lacking | Verdict::Unproven) && !is_released
     }
 }

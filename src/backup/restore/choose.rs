@@ -184,7 +184,7 @@ impl<'a> Choice<'a> {
             // Its snapshot may be older than its end; only the records tell.
             (None, Some(first)) => return Ok(first),
             // Nothing was written between its last record and the start of its run.
-            (Some(before), _) if self.contents.manifest(before).is_some_and(|one| at_ms <= one.started_ms) => {
+            (Some(before), _) if self.contents.manifest(before).is_some_and(|one| at_ms <= one.made_ms()) => {
                 return Ok(before);
             }
             (Some(before), Some(after)) if is_tip(before) && at_ms < began_ms(after) => return Ok(before),

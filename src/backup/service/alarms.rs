@@ -107,7 +107,7 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
 }
 
 /// Records that only the backups have.
-fn last_copy(target: &str, SeenLoss { history, backup, records, kind }: &SeenLoss) -> Alarm {
+fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind }: &SeenLoss) -> Alarm {
     let (code, what) = match kind {
         LossKind::Lost => ("backup_last_copy", format!("has {records} records that this server lacks")),
         LossKind::Unproven => {
@@ -118,11 +118,17 @@ fn last_copy(target: &str, SeenLoss { history, backup, records, kind }: &SeenLos
             format!("has {records} records of another server, which was restored from these backups"),
         ),
     };
+    let holds = match holds {
+        0 => String::new(),
+        count => {
+            format!(" This server also lacks {count} legal holds, whose evidence may be only there: place them again.")
+        }
+    };
     Alarm {
         code,
         target: Some(target.to_owned()),
         text: format!(
-            "backup {backup} on {target} {what}, so history {history} is pinned. To see its messages and bring them back: `holdfast merge \
+            "backup {backup} on {target} {what}, so history {history} is pinned.{holds} To see its messages and bring them back: `holdfast merge \
              --target {target} --backup {backup} --dry-run`. To let retention remove it: `holdfast backup accept-loss {target} --history \
              {history} --records {records}`"
         ),
@@ -136,7 +142,7 @@ fn vanished(target: &str, look: &Look) -> Option<Alarm> {
         code: "backups_vanished",
         target: Some(target.to_owned()),
         text: format!(
-            "{count} backups that should be kept are no longer on {target}; the newest is {newest}. If that is intended, as with a new disk: \
+            "{count} backups that should be kept are no longer on {target}, or lack parts; the newest is {newest}. If that is intended, as with a new disk: \
              `holdfast backup accept-loss {target} --vanished {count}`"
         ),
         action: "otherwise find out what removed or renamed them, and put them back",

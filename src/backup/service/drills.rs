@@ -11,6 +11,7 @@ use super::work::{Ended, Work};
 use crate::crypt::{self, Identity};
 use crate::drill::{self, DrillOptions, DrillReport, LiveComparison, LiveHashes};
 use crate::repository::Repository;
+use crate::repository::drills::keep_unstored;
 use crate::repository::survey::Verdict;
 use crate::restore::fetch;
 
@@ -99,7 +100,14 @@ impl Work<'_> {
             Ok(_) if report.good => Ended::done(outcome),
             Ok(_) => Ended { state: JobState::Failed, ..Ended::done(outcome) },
             Err(error) => {
-                Ended::failed(error.code(), format!("{}; its report could not be stored: {error}", outcome.text))
+                if !report.good
+                    && let Err(error) = keep_unstored(&self.scratch, &report)
+                {
+                    tracing::warn!(%error, "cannot keep the report of a failed drill");
+                }
+                let text = format!("{}; its report could not be stored: {error}", outcome.text);
+                let failed = Ended::failed(error.code(), text);
+                Ended { outcome: JobOutcome { code: outcome.code.or(failed.outcome.code), ..failed.outcome }, ..failed }
             }
         }
     }

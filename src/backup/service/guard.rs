@@ -71,7 +71,7 @@ impl BackupService {
         let keep =
             work::what_stays(target, retention).filter(|keep| !target.append_only || matches!(keep, Keep::Days(_)));
         let rules = self.prune_options(keep.unwrap_or(Keep::Counts(Policy::default())), true);
-        Inventory::update(&scratch, target, survey, &rules)
+        Inventory::update(&scratch, (target, repository.place()), survey, &rules)
     }
 
     pub(super) fn prune_options(&self, keep: Keep, dry_run: bool) -> PruneOptions {
@@ -96,10 +96,24 @@ impl BackupService {
         for loss in
             survey.losses.iter().filter(|loss| loss.kind != LossKind::RestoredCopy && survey.is_guarded(loss.last))
         {
-            // One pin for each loss: a second server may still be adding to it.
-            let is_marked = |at: usize| contents.has_guard_pin(at) && survey.is_in(loss, at);
+            // One pin for each loss, as a second server may still be adding to it. Once it is accepted, only a pin keeps its end.
+            let is_marked = |at: usize| !loss.is_accepted && contents.has_guard_pin(at) && survey.is_in(loss, at);
             if !contents.listed[loss.last].pinned && !(loss.first..=loss.last).any(is_marked) {
                 repository.pin_last_copy(&contents.listed[loss.last].name)?;
+            }
+        }
+        Ok(self.mark_holds(repository, survey)?)
+    }
+
+    /// Notes each legal hold on the target, so that a server which has lost the hold itself learns of it.
+    fn mark_holds(&self, repository: &Repository, survey: &Survey) -> Result<(), ServiceError> {
+        let newest =
+            survey.contents.listed.last().filter(|_| survey.server.has_hold() && survey.require_owner().is_ok());
+        let Some(newest) = newest else { return Ok(()) };
+        let statements = survey.contents.statements();
+        for (hold, _) in survey.server.holds.iter().filter(|(_, is_active)| *is_active) {
+            if !statements.iter().any(|(_, one)| matches!(one, Statement::Hold { id, .. } if id == hold)) {
+                self.mark(repository, survey, Statement::Hold { id: *hold, after: newest.name.clone() })?;
             }
         }
         Ok(())
@@ -115,7 +129,8 @@ impl BackupService {
     /// Gives up the records that only a history's backups have, so that retention applies to them. `records` must be their count.
     ///
     /// # Errors
-    /// [`ServiceError::Refused`] if the history has no such records, the count differs, or this server may be a copy.
+    /// [`ServiceError::Refused`] if the history has no such records, the count differs, a legal hold is lost with them, or this server may
+    /// be a copy.
     pub async fn accept_loss(&self, target: &str, history: String, records: u64) -> Result<(), ServiceError> {
         self.require_no_rehearsal()?;
         let service = self.clone();
@@ -137,6 +152,11 @@ impl BackupService {
                     }
                 });
             };
+            if survey.holds_lacking(loss) > 0 && !survey.server.has_hold() {
+                let text = "these backups have a legal hold that this server lacks, and may be the last copy of its evidence. Place the \
+                            hold again first: they stay pinned until it is released";
+                return Err(refused("loss_has_hold", text));
+            }
             let [first, last] = [loss.first, loss.last].map(|at| survey.contents.listed[at].name.clone());
             let accepted = Acceptance { folder: of.folder.clone(), generation: of.generation, first, last, records };
             service.mark(repository, survey, Statement::Accepted(accepted))
@@ -157,7 +177,7 @@ impl BackupService {
         self.look_again(target, move |cancel| {
             let (repository, survey) = service.open_in_lane(&settings, cancel).map_err(ServiceError::Backup)?;
             let inventory = service.observe(&settings, &repository, &survey);
-            match inventory.vanished.len() as u64 {
+            match inventory.lost().len() as u64 {
                 0 => return Err(refused("loss_not_found", "no backup has vanished from this target")),
                 count if count != backups => {
                     return Err(refused("loss_count_differs", format!("{count} backups have vanished, not {backups}")));
@@ -165,7 +185,7 @@ impl BackupService {
                 _ => {}
             }
             if survey.require_owner().is_ok() && !survey.is_unconfirmed() {
-                service.mark(&repository, &survey, Statement::Vanished { backups: inventory.vanished.clone() })?;
+                service.mark(&repository, &survey, Statement::Vanished { backups: inventory.lost() })?;
             }
             let forgotten = inventory.forget_vanished(&service.scratch(&settings.name));
             forgotten.map_err(|error| ServiceError::Broken(error.to_string()))

@@ -155,7 +155,7 @@ fn of(manifest: &Manifest, base: Seen) -> Seen {
     Seen {
         full: manifest.kind == BackupKind::Full,
         node: manifest.node,
-        started_ms: manifest.started_ms,
+        started_ms: manifest.made_ms(),
         finished_ms: manifest.finished_ms,
         index: manifest.until.index,
         until_ms: manifest.until.at_ms,
@@ -258,6 +258,8 @@ pub(super) struct SeenLoss {
     /// The newest of those backups.
     pub backup: String,
     pub records: u64,
+    /// How many legal holds are among them.
+    pub holds: usize,
     pub kind: LossKind,
 }
 
@@ -296,7 +298,7 @@ impl DrillResults {
 fn own_reports<'a>(survey: &'a Survey, signer: Option<&str>) -> Vec<&'a DrillReport> {
     let (contents, signers) = (&survey.contents, signer.into_iter().map(str::to_owned).collect());
     let is_other = |at: usize| matches!(survey.verdicts[at], Verdict::Lacking | Verdict::Unproven | Verdict::Foreign);
-    let reports = contents.drills.iter().filter_map(|drill| drill.by(&signers).ok());
+    let reports = contents.drills.iter().filter_map(|drill| drill.by(&signers).ok()).chain(&survey.unstored_drill);
     reports.filter(|report| !contents.find(&report.backup).is_some_and(is_other)).collect()
 }
 
@@ -318,6 +320,7 @@ impl Look {
                 history: history.id.clone(),
                 backup: backup.clone(),
                 records: loss.records,
+                holds: survey.holds_lacking(loss),
                 kind: loss.kind,
             })
         });
@@ -331,7 +334,7 @@ impl Look {
             log_firsts: own.filter_map(|at| Some(contents.manifest(at)?.log_first)).collect(),
             others: others.map(|at| Seen::surveyed(survey, at)).collect(),
             losses: losses.collect(),
-            vanished: inventory.vanished,
+            vanished: inventory.lost(),
             unconfirmed: survey.is_unconfirmed().then_some(survey.server.restore),
             has_history: newest.is_some_and(|at| survey.is_since_restore(at)),
             damaged,

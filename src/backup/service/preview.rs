@@ -6,7 +6,7 @@ use utoipa::ToSchema;
 
 use super::work::what_stays;
 use super::{BackupService, ServiceError};
-use crate::manifest::time_of;
+use crate::manifest::{Manifest, time_of};
 use crate::repository::{Decision, Listed};
 
 /// The code of a backup that stays because there is no rule that would let any go.
@@ -33,7 +33,7 @@ pub struct Kept {
 
 /// When a backup was begun: by its manifest, else by its name.
 fn made_ms(listed: &Listed) -> u64 {
-    listed.manifest.as_ref().map_or_else(|_| time_of(&listed.name).unwrap_or(0), |manifest| manifest.started_ms)
+    listed.manifest.as_ref().map_or_else(|_| time_of(&listed.name).unwrap_or(0), Manifest::made_ms)
 }
 
 impl BackupService {
