@@ -5,6 +5,7 @@
 //! every part needed was checked, and never call a backup good that was not read back.
 
 pub(crate) mod blob_list;
+mod clock;
 pub mod crypt;
 pub mod drill;
 mod error;

@@ -14,6 +14,8 @@ pub(crate) const BACKUP_MARKER_BYTES_MAX: usize = 256 << 10;
 pub(crate) const BACKUP_VANISHED_MAX: usize = 1_000;
 /// Ends of histories that a node remembers for each target: one or two for each rotated disk.
 pub(crate) const BACKUP_REMEMBERED_MAX: usize = 256;
+/// By how much the clocks of two machines may differ before one of them counts as wrong.
+pub(crate) const BACKUP_CLOCK_SLACK_MS: u64 = 600_000;
 /// Stored files whose presence an incremental backup checks. A full one checks all.
 pub(crate) const BACKUP_SAMPLED_FILES: usize = 32;
 /// Blob lists that an incremental backup reads at most, if it can find its new files in the log instead.

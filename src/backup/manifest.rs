@@ -8,6 +8,8 @@ use data_encoding::HEXLOWER;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 
+use crate::limits::BACKUP_CLOCK_SLACK_MS;
+
 pub use crate::target::is_safe_path;
 
 /// The format of manifests that this build writes, and the newest that it reads.
@@ -327,8 +329,15 @@ impl Manifest {
     }
 
     /// The time of its last record, or of its end if the log no longer had that record.
-    pub(crate) const fn end_ms(&self) -> u64 {
-        if self.until.at_ms == 0 { self.finished_ms } else { self.until.at_ms }
+    pub(crate) fn end_ms(&self) -> u64 {
+        let is_ahead = self.until.at_ms > self.finished_ms.saturating_add(BACKUP_CLOCK_SLACK_MS);
+        if self.until.at_ms == 0 || is_ahead { self.finished_ms } else { self.last_ms() }
+    }
+
+    /// No record in it was made later than this, in Unix milliseconds; 0: not known. It is earlier than the log's clock if that was ahead.
+    #[must_use]
+    pub fn last_ms(&self) -> u64 {
+        if self.knows_histories() { self.until.at_ms.min(self.finished_ms) } else { self.until.at_ms }
     }
 
     /// When it was made. `started_ms` is later than that if its name had to follow one from a clock that was ahead.

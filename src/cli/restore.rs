@@ -336,13 +336,13 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
                     kind(manifest).to_owned(),
                     manifest.until.index.to_string(),
                     // Whoever asks for this second gets all of it.
-                    time(manifest.until.at_ms.next_multiple_of(1_000)),
+                    time(manifest.last_ms().next_multiple_of(1_000)),
                     format!("{:.1} MB", manifest.stored_bytes as f64 / 1e6),
                     history.clone().unwrap_or_default(),
                 ]);
                 all.push(json!({
                     "name": name, "kind": manifest.kind, "until_index": manifest.until.index,
-                    "until_ms": manifest.until.at_ms, "stored_bytes": manifest.stored_bytes,
+                    "until_ms": manifest.last_ms(), "stored_bytes": manifest.stored_bytes,
                     "encrypted": manifest.is_encrypted(), "history": history,
                 }));
             }

@@ -533,5 +533,84 @@ async fn a_standby_that_returns_does_not_miss_what_the_active_node_has_pruned() 
     standby.start_again().await;
     until("it is back", is_protected).await;
     run(&standby, "backup now").await;
-    assert_eq!(admin_get(standby.data(), "/admin/backups").await.unwrap()["alarms"], json!([]));
+    assert_eq!(admin_get(standby.data(), "/api/v1/admin/backups").await.unwrap()["alarms"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn times_restore_after_a_clock_that_was_ahead() {
+    let clock = Clock::new();
+    let mut office = Office::open_with(clock.options(options())).await;
+    run(&office.server, "backup set --keep-last 9").await;
+    let before = moment().await;
+    clock.set(3);
+    office.owner = office.sign_in(&office.server).await;
+    office.say("ahead").await;
+    office.back_up(true).await;
+    clock.set(0);
+    office.say("corrected").await;
+    let after = moment().await;
+    for full in [false, true] {
+        office.say("later").await;
+        office.back_up(full).await;
+    }
+    assert_eq!(office.restored(&["--to-time", &before]).await.unwrap(), ["first"]);
+    assert_eq!(office.restored(&["--to-time", &after]).await.unwrap(), ["first", "ahead", "corrected"]);
+    assert!(office.history("current").await["spans"][0]["to_ms"].as_u64().unwrap() <= now_ms());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn damage_that_one_node_finds_is_avoided_by_the_other_and_stays_an_alarm() {
+    let pair = PairOptions::alone();
+    let office = Office::open_with(pair.server(0)).await;
+    run(&office.server, "backup set --keep-last 9").await;
+    let chunk =
+        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
+    let standby = join(&office.server, pair.server(1)).await;
+    until("it is filled", async || (pair_status(office.server.data()).await?["protected"] == true).then_some(())).await;
+    run(&standby, "backup now").await;
+    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
+    refused(&office.server, "backup verify disk").await;
+    assert!(run(&standby, "backup now").await.contains("the newest backup is damaged"));
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
+    let status = admin_get(standby.data(), "/api/v1/admin/backups").await.unwrap();
+    assert_eq!(status["alarms"][0]["code"], "backups_vanished", "{status}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_server_leaves_the_history_that_its_clone_is_writing_to() {
+    let office = Office::open().await;
+    office.say("second").await;
+    office.back_up(false).await;
+    let claim = std::fs::read_to_string(office.server.data().join("backup/disk/claim")).unwrap();
+    std::fs::write(office.folder().join(claim + "0"), "").unwrap();
+    office.say("third").await;
+    assert!(run(&office.server, "backup now").await.contains("a clone of this server"));
+    assert!(office.folder().join("histories").exists());
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "second", "third"]);
+    assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_retention_only_the_storages_owner_may_remove_a_backup_also_from_a_disk_that_is_away() {
+    let office = Office::open().await;
+    run(&office.server, "backup set --keep-last 0").await;
+    let mut made = Vec::new();
+    for _ in 0..3 {
+        office.say("more").await;
+        made.push(office.back_up(true).await);
+    }
+    run(&office.server, &format!("backup prune --from {} --keep-last 2", office.folder().display())).await;
+    office.back_up(true).await;
+    assert_eq!(office.alarms().await, [""; 0]);
+
+    let manifest = |folder: &Path| folder.join(format!("manifests/{}.json", made[1]));
+    let away = office.place.path().join("away");
+    std::fs::rename(office.folder(), &away).unwrap();
+    std::fs::create_dir(office.folder()).unwrap();
+    office.back_up(true).await;
+    std::fs::remove_file(manifest(&away)).unwrap();
+    copy(&away, &office.folder());
+    office.back_up(true).await;
+    let alarm = office.owner.finding("backups_vanished").await.unwrap();
+    assert!(alarm["detail"].as_str().unwrap().contains(&format!("the newest is {}", made[1])), "{alarm}");
 }

@@ -8,12 +8,13 @@ use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::write_private;
 use holdfast_store::oplog::LogError;
 
+use super::claim::Claim;
 use super::{Job, Source};
 use crate::error::BackupError;
 use crate::manifest::{BackupKind, HISTORIES, Manifest, ManifestError, Previous, time_of};
 use crate::repository::markers::Beginning;
 use crate::repository::survey::{Survey, Verdict};
-use crate::repository::{Contents, chain};
+use crate::repository::{Contents, Repository, chain};
 
 /// In the scratch folder: the ID of a history whose first backup is unfinished, so that the next run reuses its parts.
 const PENDING: &str = "new-history";
@@ -55,7 +56,7 @@ impl Base {
         let previous = last.map(|at| &contents.listed[at]);
         let mut base = Self {
             kind: BackupKind::Full,
-            reason: "a full backup was asked for".to_owned(),
+            reason: super::FULL_ASKED_FOR.to_owned(),
             previous: previous.map(|item| Previous { name: item.name.clone(), blake3: item.blake3.clone() }),
             until: last.as_ref().and_then(index).filter(|index| index + 1 >= source.log.first_index()),
             folder: current.and_then(|history| history.folder.clone()),
@@ -77,6 +78,25 @@ impl Base {
         Ok(Ok(base))
     }
 
+    /// Claims the history for a run that has something to store. If a clone is writing to it, the run begins another.
+    pub(super) fn claim<'a>(
+        &mut self,
+        source: &Source,
+        repository: &'a Repository,
+        survey: &Survey,
+    ) -> Result<Option<Claim<'a>>, BackupError> {
+        let is_idle = self.kind == BackupKind::Incremental && self.until == Some(source.projection.applied().index);
+        if is_idle || self.beginning.is_some() || self.previous.is_none() || repository.is_append_only() {
+            return Ok(None);
+        }
+        let claim = Claim::store(source, repository.place(), self.folder.as_deref());
+        if claim.as_ref().is_some_and(|claim| claim.has_rival) {
+            self.kind = BackupKind::Full;
+            self.begin_history(source, survey)?;
+        }
+        Ok(claim)
+    }
+
     /// The first history is in the root. Any other gets a folder, so that no two servers write to the same name.
     fn begin_history(&mut self, source: &Source, survey: &Survey) -> Result<(), BackupError> {
         let (contents, server) = (&survey.contents, &survey.server);
@@ -88,6 +108,7 @@ impl Base {
         let (history, by_restore) = (pending_id(&source.scratch, contents)?, survey.awaits_restore_history());
         let why = match survey.verdicts[left.tip()] {
             _ if by_restore => "this server was restored",
+            _ if survey.current().is_some() => "a clone of this server is making a backup too",
             Verdict::Unproven => "the log no longer shows that this server has the records of the newest backup",
             _ => "the newest backup has records that this server lacks",
         };

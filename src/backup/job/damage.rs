@@ -18,6 +18,9 @@ pub(crate) struct Damage {
     /// On an append-only target, where it stays: a full backup has been made since that does not depend on it.
     #[serde(default)]
     pub(crate) is_avoided: bool,
+    /// A verification found it, so a drill of the newest backup does not show that it is gone.
+    #[serde(default)]
+    pub(crate) is_from_verify: bool,
 }
 
 impl Damage {

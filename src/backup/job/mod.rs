@@ -3,6 +3,7 @@
 //! snapshot takes.
 
 mod base;
+mod claim;
 mod commit;
 mod damage;
 mod journal;
@@ -40,6 +41,7 @@ use super::meter::{Meter, Phase, Watch};
 use super::repository::survey::{Server, Survey};
 use super::repository::{Cache, Repository};
 use super::target::TargetError;
+use crate::clock::is_log_ahead;
 use crate::limits::{BACKUP_LISTED_FILES_MAX, BACKUP_NICE, BACKUP_READ_LISTS_MAX, BACKUP_WORKERS_MAX};
 
 use base::Base;
@@ -182,10 +184,11 @@ fn run_here(
         damaged_blobs: Vec::new(),
         duration_ms: 0,
     };
-    let base = match Base::decide(source, job, survey)? {
+    let mut base = match Base::decide(source, job, survey)? {
         Ok(base) => base,
         Err(nothing) => return Ok(Outcome { reason: nothing, ..outcome }),
     };
+    let _claim = base.claim(source, repository, survey)?;
     let mut run = Run { source, repository, survey, job, base, cache, meter: Meter::new(watch) };
     loop {
         outcome.reason.clone_from(&run.base.reason);
@@ -323,7 +326,7 @@ impl Run<'_> {
             organisation: self.source.facts.organisation.clone(),
             node: self.source.facts.node,
             started_ms,
-            finished_ms: now_ms(),
+            finished_ms: self.finished_ms(&until),
             log_first,
             until,
             state_hash: Some(HEXLOWER.encode(&state_hash)),
@@ -344,6 +347,12 @@ impl Run<'_> {
         }
         sender.journal.forget()?;
         Ok((manifest, lines))
+    }
+
+    /// The time now. It is before the last record's only if the log's clock is ahead, and not because this node's is behind the leader's.
+    fn finished_ms(&self, until: &LogPoint) -> u64 {
+        let now_ms = now_ms();
+        if until.at_ms <= now_ms || is_log_ahead(&self.source.log, until.index) { now_ms } else { until.at_ms }
     }
 
     /// The contents that an incremental backup up to `last` adds, if that is known without listing all files: the previous backup
@@ -427,6 +436,8 @@ impl Run<'_> {
 }
 
 const NOTHING_CHANGED: &str = "nothing changed since the last backup";
+/// The reason of a full backup that could have been incremental.
+pub(crate) const FULL_ASKED_FOR: &str = "a full backup was asked for";
 
 pub(crate) fn unreadable(error: holdfast_core::view::ViewError) -> BackupError {
     BackupError::Part { path: "state".to_owned(), what: error.to_string() }

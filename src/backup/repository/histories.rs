@@ -78,10 +78,12 @@ pub(crate) struct Link {
     pub(crate) is_joined: bool,
     /// The manifests that it depends on are all there and fit together.
     pub(crate) is_whole: bool,
-    /// Version 0.3 or earlier did not continue its log with the next backup: the log was trimmed, or had diverged.
-    pub(crate) is_abandoned: bool,
     /// An admin has given up the records that only it has.
     pub(crate) is_accepted: bool,
+    /// It was made while a clock was ahead: a later backup ends before it, and covers its times.
+    pub(crate) is_overtaken: bool,
+    /// The end of the backup whose times it continues, in Unix milliseconds.
+    follows_ms: Option<u64>,
 }
 
 /// The histories of a listing.
@@ -114,7 +116,7 @@ impl Histories {
             match statement {
                 Statement::History(beginning) => histories.note_beginning(cluster, beginning),
                 Statement::Accepted(accepted) => histories.note_acceptance(listed, cluster, accepted),
-                Statement::Replacement { .. } | Statement::Vanished { .. } | Statement::Hold { .. } => {}
+                _ => {}
             }
         }
         histories.rank(listed, statements);
@@ -143,10 +145,7 @@ impl Histories {
         let is_alike =
             |one: &History| one.generation == generation && one.folder == folder && one.cluster == manifest.cluster;
         let history = match earlier.filter(|(_, history)| is_alike(&self.all[*history])) {
-            Some((found, history)) => {
-                self.links[found].is_abandoned |= ancestor.is_none();
-                (ancestor.is_some() && self.all[history].tip() == found).then_some(history)
-            }
+            Some((found, history)) => (ancestor.is_some() && self.all[history].tip() == found).then_some(history),
             // Its predecessor was pruned: it belongs to the latest history that it can follow.
             None => {
                 let can_follow = |one: &History| {
@@ -161,6 +160,19 @@ impl Histories {
         self.all[history].backups.push(at);
         let ancestor = ancestor.map(|(found, _)| found);
         self.links[at] = Link { history: Some(history), ancestor, is_joined, is_whole, ..Link::default() };
+        self.follow_in_time(listed, at, manifest.end_ms());
+    }
+
+    /// Finds the last backup before this one, without a gap, that does not end later.
+    fn follow_in_time(&mut self, listed: &[Listed], at: usize, end_ms: u64) {
+        let joined = |at: &usize| self.links[*at].ancestor.filter(|_| self.links[*at].is_joined);
+        let end = |at: usize| listed[at].manifest.as_ref().map_or(0, Manifest::end_ms);
+        let earlier = || std::iter::successors(joined(&at), joined);
+        let Some(found) = earlier().find(|before| end(*before) <= end_ms) else { return };
+        for overtaken in Vec::from_iter(earlier().take_while(|before| *before != found)) {
+            self.links[overtaken].is_overtaken = true;
+        }
+        self.links[at].follows_ms = Some(end(found));
     }
 
     fn begin(&mut self, manifest: &Manifest, folder: Option<String>, generation: u64) -> usize {
@@ -260,7 +272,7 @@ impl Histories {
     pub fn spans(&self, listed: &[Listed], history: &History) -> Vec<Span> {
         let mut spans: Vec<Span> = Vec::new();
         for (at, span) in history.backups.iter().filter_map(|at| Some((*at, self.span(listed, *at)?))) {
-            match spans.last_mut().filter(|_| self.links[at].is_joined) {
+            match spans.last_mut().filter(|_| self.links[at].follows_ms.is_some()) {
                 Some(last) => last.to_ms = last.to_ms.max(span.to_ms),
                 None => spans.push(span),
             }
@@ -268,14 +280,13 @@ impl Histories {
         spans
     }
 
-    /// The times that one backup adds; `None`: it is not whole.
+    /// The times that one backup adds; `None`: it is not whole, or adds none.
     pub(crate) fn span(&self, listed: &[Listed], at: usize) -> Option<Span> {
-        let link = Some(self.links[at]).filter(|link| link.is_whole)?;
+        let link = Some(self.links[at]).filter(|link| link.is_whole && !link.is_overtaken)?;
         let manifest = listed[at].manifest.as_ref().ok()?;
-        let before = link.ancestor.filter(|_| link.is_joined).and_then(|before| listed[before].manifest.as_ref().ok());
         let began_ms = self.of_backup(at)?.beginning.as_ref().map_or(0, |beginning| beginning.began_ms);
         let end_ms = manifest.end_ms();
-        let from_ms = before.map_or(end_ms, |before| before.end_ms().max(began_ms).min(end_ms));
+        let from_ms = link.follows_ms.map_or(end_ms, |before_ms| before_ms.max(began_ms).min(end_ms));
         Some(Span { from_ms, to_ms: end_ms })
     }
 }

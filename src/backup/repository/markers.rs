@@ -54,6 +54,12 @@ pub(crate) enum Statement {
     Vanished {
         backups: Vec<String>,
     },
+    /// A node has found damage while this backup was the newest. The node that makes the next one must avoid it.
+    Damaged {
+        after: String,
+        at_ms: u64,
+        text: String,
+    },
     /// The backups after this one may have the evidence of a legal hold. It says nothing of whom or what the hold is about.
     Hold {
         id: u64,

@@ -15,7 +15,11 @@ use super::retention::{Decision, Policy};
 use super::survey::{Survey, Verdict};
 use super::verify::PART_FOLDERS;
 use super::{Contents, Histories, Listed, Repository, chain};
+use crate::limits::BACKUP_VANISHED_MAX;
 use crate::limits::{BACKUP_ORPHAN_HOURS, BACKUP_WORKERS_MAX};
+
+/// The names of the backups that were pruned without a server, one in each line.
+const PRUNED: &str = "markers/pruned.txt";
 
 /// Which backups stay.
 #[derive(Clone, Copy, Debug)]
@@ -66,7 +70,22 @@ impl Repository {
     pub fn prune(&self, options: &PruneOptions, watch: Watch<'_>) -> Result<PruneReport, BackupError> {
         let contents = Contents::read(self.place())?;
         let decisions = self.decide_alone(&contents.listed, &contents.histories, options);
+        let going = Vec::from_iter(decisions.iter().filter(|one| !one.keep).map(|one| one.name.clone()));
+        if !(going.is_empty() || options.dry_run || self.is_append_only()) {
+            let names = [self.pruned_by_owner(), going].concat();
+            let text = names[names.len().saturating_sub(BACKUP_VANISHED_MAX)..].join("\n");
+            // A full disk must not prevent pruning.
+            if let Err(error) = self.place().put(PRUNED, &mut text.as_bytes()) {
+                tracing::warn!(%error, "cannot record which backups are pruned; the server may report them as vanished");
+            }
+        }
         self.carry_out(&contents, (decisions, &|_| true), options, watch)
+    }
+
+    /// The backups that were last pruned without a server, as far as the target tells.
+    pub(crate) fn pruned_by_owner(&self) -> Vec<String> {
+        let bytes = self.place().read(PRUNED, BACKUP_VANISHED_MAX * 64).unwrap_or_default();
+        String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect()
     }
 
     /// Prunes for a server: only what has passed the last-copy guard goes.

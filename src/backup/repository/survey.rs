@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use data_encoding::HEXLOWER;
+use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::holds;
@@ -19,6 +20,7 @@ use super::histories::{History, generation, restore_beginning};
 use super::markers::Statement;
 use super::{Contents, drills};
 use crate::BackupError;
+use crate::clock::record_ms;
 use crate::drill::DrillReport;
 use crate::limits::BACKUP_REMEMBERED_MAX;
 use crate::manifest::Manifest;
@@ -214,11 +216,13 @@ impl Survey {
         // What a spare machine wrote is nobody else's, unless a later backup there is.
         let is_spare =
             |one: &History| one.is_unconfirmed && one.backups.iter().all(|at| self.verdicts[*at] != Verdict::Own);
+        // An equal epoch proves nothing of a history's end: a rolled-back machine can repeat it.
         let is_tip = history.is_some_and(|history| history.tip() == at || epoch.is_none() && is_spare(history));
-        // A rolled-back machine can repeat an epoch, but then it does not remember the backups that it has made since.
-        let is_forgotten = manifest.knows_histories() && manifest.node == server.node;
-        let is_doubtful = epoch.is_none() || is_forgotten || self.contents.histories.links[at].is_abandoned;
-        if is_tip && is_doubtful || self.contents.has_guard_pin(at) { Verdict::Unproven } else { Verdict::Own }
+        // Nothing shows where a doubtful history left the server's, so the doubt reaches back to the last proven backup.
+        let next = history.and_then(|history| history.backups.get(history.backups.partition_point(|one| *one <= at)));
+        let precedes_doubt = next.is_some_and(|next| self.verdicts[*next] == Verdict::Unproven);
+        let is_unproven = is_tip || precedes_doubt || self.contents.has_guard_pin(at);
+        if is_unproven { Verdict::Unproven } else { Verdict::Own }
     }
 
     fn losses_in(&self, history: &History) -> Vec<Loss> {
@@ -313,7 +317,7 @@ impl Survey {
             }
             false => self.losses.iter().rfind(|loss| loss.kind != LossKind::RestoredCopy)?.shared + 1,
         };
-        Some(log.read_from(first.max(log.first_index())).ok()?.next()?.ok()?.unix_ms())
+        Some(record_ms(&log.read_from(first.max(log.first_index())).ok()?.next()?.ok()?).min(now_ms()))
     }
 
     /// Whether a backup was made since the server's last restore.

@@ -59,14 +59,17 @@ impl<'a> Choice<'a> {
             Moment::Index(index) => self.at_index(*index)?,
         };
         let mut manifests = self.chain(holder)?;
-        let (link, full) = (self.contents.histories.links[holder], manifests[0]);
-        let is_too_new = match moment {
-            Moment::Time(at_ms) => full.end_ms() > *at_ms,
+        let is_too_new = |full: &Manifest| match moment {
+            Moment::Time(at_ms) => full.end_ms().max(full.last_ms()) > *at_ms,
             Moment::Index(index) => full.snapshot.as_ref().is_some_and(|snapshot| snapshot.index > *index),
             Moment::Latest | Moment::Backup(_) => false,
         };
+        let joined = |full: &Manifest| {
+            let link = self.contents.histories.links[self.contents.find(&full.name())?];
+            link.ancestor.filter(|_| link.is_joined)
+        };
         // A full backup has the log since its predecessor too.
-        if let Some(before) = link.ancestor.filter(|_| is_too_new && link.is_joined) {
+        while let Some(before) = joined(manifests[0]).filter(|_| is_too_new(manifests[0])) {
             manifests = [self.chain(before)?, manifests].concat();
         }
         let history = self.contents.histories.of_backup(holder).ok_or(RestoreError::NoBackups)?;
@@ -108,7 +111,11 @@ impl<'a> Choice<'a> {
         let own = self.histories.iter().filter(|one| one.cluster == preferred.cluster);
         let first = own.filter_map(|one| one.backups.first().copied()).min();
         // Two installations that wrote at the same time: the last writer is chance.
-        let is_rival = |one: &&History| one.cluster != preferred.cluster && Some(one.tip()) > first;
+        let is_rival = |one: &&History| {
+            // Since version 0.4, one writes to the other's target only if they already share it.
+            let goes_on = self.contents.manifest(one.tip()).is_some_and(Manifest::knows_histories);
+            one.cluster != preferred.cluster && (Some(one.tip()) > first || goes_on)
+        };
         if self.histories.iter().any(is_rival) {
             return Err(self.ambiguous([*preferred].into_iter().chain(self.histories.iter().copied().filter(is_rival))));
         }
@@ -171,13 +178,15 @@ impl<'a> Choice<'a> {
         let main =
             self.histories.iter().filter(|one| one.cluster == preferred.cluster && one.is_side == preferred.is_side);
         let mut backups = Vec::from_iter(main.flat_map(|history| history.backups.iter().copied()));
+        backups.retain(|at| !self.contents.histories.links[*at].is_overtaken);
         let end = |at: usize| self.contents.manifest(at).map_or(0, Manifest::end_ms);
         backups.sort_by_key(|at| (end(*at), *at));
         let (earlier, later) = backups.split_at(backups.partition_point(|at| end(*at) <= at_ms));
         let is_tip = |at: usize| self.contents.histories.of_backup(at).is_some_and(|history| history.tip() == at);
-        let began_ms = |at: usize| {
-            let beginning = self.contents.histories.of_backup(at).and_then(|history| history.beginning.as_ref());
-            beginning.map_or(u64::MAX, |beginning| beginning.began_ms)
+        // Version 0.3 did not record when a history began.
+        let is_begun = |(before, after): (usize, usize)| {
+            let beginning = self.contents.histories.of_backup(after).and_then(|history| history.beginning.as_ref());
+            after > before && beginning.is_none_or(|beginning| beginning.began_ms <= at_ms)
         };
         let (before, after) = match (earlier.last().copied(), later.first().copied()) {
             (_, None) => return self.latest(),
@@ -187,7 +196,7 @@ impl<'a> Choice<'a> {
             (Some(before), _) if self.contents.manifest(before).is_some_and(|one| at_ms <= one.made_ms()) => {
                 return Ok(before);
             }
-            (Some(before), Some(after)) if is_tip(before) && at_ms < began_ms(after) => return Ok(before),
+            (Some(before), Some(after)) if is_tip(before) && !is_begun((before, after)) => return Ok(before),
             (Some(before), Some(after)) => (before, after),
         };
         self.chain(after)?;

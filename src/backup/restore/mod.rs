@@ -426,7 +426,7 @@ pub fn preview(
                 .to_owned(),
         );
     }
-    if plan.time_ms.is_some_and(|wanted| wanted > plan.newest().until.at_ms) {
+    if plan.time_ms.is_some_and(|wanted| wanted > plan.newest().last_ms()) {
         warnings.push("the newest backup ends before the time asked for: what came between is not in it".to_owned());
     }
     let known = plan.base().snapshot.as_ref().map(|snapshot| snapshot.counts.clone()).unwrap_or_default();
@@ -439,7 +439,7 @@ pub fn preview(
         signer: plan.signer.clone(),
         organisation: plan.newest().organisation.clone(),
         index: plan.index,
-        until_ms: plan.newest().until.at_ms,
+        until_ms: plan.newest().last_ms(),
         program: plan.newest().program.clone(),
         counts: Counts {
             users: rows("users"),

@@ -28,6 +28,7 @@ use super::error::RestoreError;
 use super::fetch::Source;
 use super::plan::Plan;
 use super::removals::{Listed, Removed, Tally};
+use crate::clock::{dated_ms, record_ms};
 use crate::limits;
 use crate::manifest::Manifest;
 
@@ -105,7 +106,7 @@ fn cluster_of(plan: &Plan) -> Result<[u8; 16], RestoreError> {
 /// # Errors
 /// [`RestoreError::BeforeFirst`]; what else is wrong with that part.
 pub(super) fn check_reached(source: &Source<'_>, plan: &Plan) -> Result<(), RestoreError> {
-    let Some(time_ms) = plan.time_ms.filter(|time_ms| plan.base().until.at_ms > *time_ms) else { return Ok(()) };
+    let Some(time_ms) = plan.time_ms.filter(|time_ms| plan.base().last_ms() > *time_ms) else { return Ok(()) };
     let Some(log) = plan.log.first() else { return Err(too_new()) };
     let dir = std::env::temp_dir().join(format!("holdfast-look-{}", uuid::Uuid::new_v4()));
     create_private_dir(&dir).map_err(RestoreError::io("create", &dir))?;
@@ -132,7 +133,7 @@ fn cut(
     log: &LogOptions,
 ) -> Result<u64, RestoreError> {
     // A full that ended later than the time asked for is a base only if a record shows that its snapshot is older.
-    let sure = plan.time_ms.is_none_or(|time_ms| plan.base().until.at_ms <= time_ms);
+    let sure = plan.time_ms.is_none_or(|time_ms| plan.base().last_ms() <= time_ms);
     if plan.log.is_empty() {
         if !sure {
             return Err(too_new());
@@ -168,15 +169,17 @@ fn digest(hex: &str) -> Option<Digest> {
     HEXLOWER.decode(hex.as_bytes()).ok()?.try_into().ok()
 }
 
-/// The last record before the first one that is later than `time_ms`, from the snapshot's on; `None` when there is none.
+/// The last record that was made by `time_ms`, from the snapshot's on; `None` when there is none.
 fn last_before(source: &Source<'_>, (snapshot, time_ms): (u64, u64), dir: &Path) -> Result<Option<u64>, RestoreError> {
-    let mut last = None;
+    let (mut last, mut since_ms) = (None, 0);
     for entry in oplog::dump(dir, snapshot)? {
         let entry = entry?;
-        if entry.unix_ms() > time_ms {
-            break;
+        if entry.unix_ms() <= time_ms {
+            (last, since_ms) = (Some(entry.index), entry.unix_ms());
+        } else if dated_ms(&entry).is_some_and(|at_ms| (since_ms..=time_ms).contains(&at_ms)) {
+            // A clock was ahead, and has been corrected. An earlier time than `since_ms` is from a clock that was behind.
+            last = Some(entry.index);
         }
-        last = Some(entry.index);
         if entry.index.is_multiple_of(4_096) {
             source.go_on()?;
         }
@@ -240,7 +243,7 @@ fn compare_state((plan, index, replayed): (&Plan, u64, u64), node: Node) -> Resu
     }
     let end = node.log().last_position();
     let known = plan.chain.iter().find(|manifest| manifest.until.index == index);
-    let at_ms = known.map_or_else(|| last_record_ms(&node, index), |manifest| Ok(manifest.until.at_ms))?;
+    let at_ms = known.map_or_else(|| last_record_ms(&node, index), |manifest| Ok(manifest.last_ms()))?;
     Ok(Opened { index, at_ms, epoch: Epoch(end.epoch), chain: end.chain, state_hash, compared, node })
 }
 
@@ -249,7 +252,7 @@ fn last_record_ms(node: &Node, index: u64) -> Result<u64, RestoreError> {
         return Ok(0);
     }
     let entry = node.log().read_from(index)?.next().transpose()?;
-    Ok(entry.map_or(0, |entry| entry.unix_ms()))
+    Ok(entry.as_ref().map_or(0, record_ms))
 }
 
 /// How much there is.

@@ -47,7 +47,7 @@ impl Listed {
     /// The warnings of a preview. It does not open the state, so it cannot count messages.
     pub(super) fn warnings(&self, plan: &Plan) -> Vec<String> {
         let reached = plan.chain.iter().filter(|backup| plan.index.is_none_or(|index| backup.until.index <= index));
-        let end_ms = reached.map(|backup| backup.until.at_ms).max().unwrap_or(0);
+        let end_ms = reached.map(|backup| backup.last_ms()).max().unwrap_or(0);
         let moment_ms = plan.time_ms.map_or(end_ms, |time_ms| time_ms.min(end_ms));
         let later = Vec::from_iter(self.erased.values().filter(|order| order.at_ms > moment_ms));
         let mut warnings = Vec::new();

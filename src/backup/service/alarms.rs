@@ -142,7 +142,7 @@ fn vanished(target: &str, look: &Look) -> Option<Alarm> {
         code: "backups_vanished",
         target: Some(target.to_owned()),
         text: format!(
-            "{count} backups that should be kept are no longer on {target}, or lack parts; the newest is {newest}. If that is intended, as with a new disk: \
+            "{count} backups that should be kept are no longer on {target}, or are damaged there; the newest is {newest}. If that is intended, as with a new disk: \
              `holdfast backup accept-loss {target} --vanished {count}`"
         ),
         action: "otherwise find out what removed or renamed them, and put them back",

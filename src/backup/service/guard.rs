@@ -14,7 +14,7 @@ use crate::job::unreadable;
 use crate::repository::histories::restore_beginning;
 use crate::repository::markers::{Acceptance, Marker, Statement};
 use crate::repository::survey::{Loss, LossKind, Server, Survey};
-use crate::repository::{Cache, Contents, Keep, Policy, PruneOptions, Repository};
+use crate::repository::{Cache, Contents, Keep, PruneOptions, Repository};
 
 fn refused(code: &'static str, text: impl Into<String>) -> ServiceError {
     ServiceError::Refused { code, text: text.into() }
@@ -67,11 +67,10 @@ impl BackupService {
             tracing::warn!(%error, target = target.name, "cannot pin a last copy, or mark this server as the replacement");
         }
         let retention = self.settings().ok().and_then(|settings| settings.retention).unwrap_or_default();
-        // Without a rule of the server's, the storage's owner may prune by any other, which keeps the newest backup.
         let keep =
             work::what_stays(target, retention).filter(|keep| !target.append_only || matches!(keep, Keep::Days(_)));
-        let rules = self.prune_options(keep.unwrap_or(Keep::Counts(Policy::default())), true);
-        Inventory::update(&scratch, (target, repository.place()), survey, &rules)
+        let rules = keep.map(|keep| self.prune_options(keep, true));
+        Inventory::update(&scratch, (target, repository), survey, rules.as_ref())
     }
 
     pub(super) fn prune_options(&self, keep: Keep, dry_run: bool) -> PruneOptions {
@@ -119,7 +118,12 @@ impl BackupService {
         Ok(())
     }
 
-    fn mark(&self, repository: &Repository, survey: &Survey, statement: Statement) -> Result<(), ServiceError> {
+    pub(super) fn mark(
+        &self,
+        repository: &Repository,
+        survey: &Survey,
+        statement: Statement,
+    ) -> Result<(), ServiceError> {
         let signer = status::signing_key(&self.settings().map_err(ServiceError::State)?);
         let signer = signer.ok_or_else(|| refused("signing_key_missing", "the settings have no signing key"))?;
         let stored = Marker::store(repository.place(), (&survey.server.cluster, &signer), statement);

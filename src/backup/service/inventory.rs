@@ -5,21 +5,22 @@ use std::path::Path;
 
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::rows::{BackupPlace, BackupTarget};
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use crate::limits::{BACKUP_REMEMBERED_MAX, BACKUP_VANISHED_MAX};
 use crate::manifest::{BackupKind, recipients_tag, time_of};
 use crate::repository::markers::Statement;
-use crate::repository::survey::{LossKind, Survey, Verdict};
-use crate::repository::{Candidate, Place, PruneOptions};
+use crate::repository::survey::{Loss, LossKind, Survey, Verdict};
+use crate::repository::{Candidate, Keep, Place, Policy, PruneOptions, Repository};
 use crate::target::TargetError;
 
 const FILE: &str = "inventory.json";
 
-/// What this node saw on a target last, kept in the repository's scratch folder.
+/// What this node saw on one disk, or at one address.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Inventory {
+struct Disk {
     /// A digest of the target's address and, for a folder, of its file system's ID.
     medium: String,
     /// The server's own backups, the oldest first.
@@ -28,16 +29,26 @@ pub(super) struct Inventory {
     pinned: Vec<String>,
     /// The backups that are pinned as last copies.
     guarded: Vec<String>,
-    /// The newest backup of each disk that is away. If one of them is listed, the disks were rotated.
-    away: Vec<String>,
+}
+
+/// What this node saw on a target last, kept in the repository's scratch folder.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Inventory {
+    /// The disk that was there comes last, after those that are away.
+    disks: Vec<Disk>,
     /// The oldest first.
     vanished: Vec<String>,
     /// The server's backups that are listed, but lack a part.
     incomplete: Vec<String>,
+    /// Those that a verification found damaged, and that the next backup did not repair.
+    damaged: Vec<String>,
     /// The newest full backup when the parts were last looked for.
     checked: Option<String>,
     /// The keys of the newest backup, and when the first backup for them was finished, in Unix milliseconds.
     pub(super) keys_since: Option<(String, u64)>,
+    /// The keys that a drill has proven last, on any of the disks.
+    pub(super) keys_proven: Option<String>,
 }
 
 fn medium(target: &BackupTarget) -> String {
@@ -55,81 +66,138 @@ fn medium(target: &BackupTarget) -> String {
     blake3::hash(format!("{disk} {address}").as_bytes()).to_hex().to_string()
 }
 
+impl Disk {
+    fn of(medium: String, survey: &Survey) -> Self {
+        let (contents, name) = (&survey.contents, |at: usize| survey.contents.listed[at].name.clone());
+        let own = watched(survey);
+        let is_pinned = |at: &usize| contents.listed[*at].pinned && !contents.has_guard_pin(*at);
+        Self {
+            medium,
+            own: own.iter().copied().map(name).collect(),
+            pinned: own.iter().copied().filter(is_pinned).map(name).collect(),
+            guarded: open_losses(survey).map(|loss| name(loss.last)).collect(),
+        }
+    }
+
+    /// Its backups that are gone although they should be kept.
+    fn missed(&self, survey: &Survey, rules: &PruneOptions) -> Vec<String> {
+        let contents = &survey.contents;
+        let is_gone = |name: &&String| contents.find(name).is_none();
+        let pinned = self.pinned.iter().chain(&self.guarded);
+        let mut missed = Vec::from_iter(pinned.filter(|name| !is_readable(survey, name)).cloned());
+        let gone = Vec::from_iter(self.own.iter().filter(is_gone));
+        if !gone.is_empty() {
+            // Later backups have pushed older ones out: those of another node, and those that this machine made before it was rolled back.
+            let new = open_losses(survey).filter(|loss| !self.guarded.contains(&contents.listed[loss.last].name));
+            let later = new.flat_map(|loss| (loss.first..=loss.last).filter(move |at| survey.is_in(loss, *at)));
+            let listed = watched(survey).into_iter().chain(survey.with(Verdict::Ahead)).chain(later);
+            missed.extend(kept_of(&gone, listed.map(|at| Candidate::from(&contents.listed[at])), rules));
+        }
+        missed
+    }
+}
+
+/// The server's own backups, except those that the original of a restored server may prune.
+fn watched(survey: &Survey) -> Vec<usize> {
+    let is_unconfirmed = survey.is_unconfirmed();
+    survey.with(Verdict::Own).filter(|at| !is_unconfirmed || survey.is_since_restore(*at)).collect()
+}
+
+fn is_readable(survey: &Survey, backup: &str) -> bool {
+    survey.contents.find(backup).is_some_and(|at| survey.contents.manifest(at).is_some())
+}
+
+fn open_losses(survey: &Survey) -> impl Iterator<Item = &Loss> {
+    let is_unconfirmed = survey.is_unconfirmed();
+    survey.losses.iter().filter(move |loss| loss.kind != LossKind::RestoredCopy && survey.is_guarded(loss.last) && !is_unconfirmed)
+}
+
 impl Inventory {
-    /// Compares a new listing with the last one, and stores the result. `rules` say what pruning may have removed.
+    fn read(scratch: &Path) -> Self {
+        std::fs::read(scratch.join(FILE)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+    }
+
+    fn write(&self, scratch: &Path) -> std::io::Result<()> {
+        create_private_dir(scratch)?;
+        write_private(&scratch.join(FILE), &serde_json::to_vec(self)?)
+    }
+
+    /// Compares a new listing with the last one, and stores the result. `rules` say what pruning may have removed; `None`: the server
+    /// has no rule, so only what the storage's owner has pruned may be gone.
     pub(super) fn update(
         scratch: &Path,
-        (target, place): (&BackupTarget, &dyn Place),
+        (target, repository): (&BackupTarget, &Repository),
         survey: &Survey,
-        rules: &PruneOptions,
+        rules: Option<&PruneOptions>,
     ) -> Self {
-        let stored =
-            std::fs::read(scratch.join(FILE)).ok().and_then(|bytes| serde_json::from_slice::<Self>(&bytes).ok());
-        let before = stored.unwrap_or_default();
-        let mut now = before.next(medium(target), survey, rules);
-        if let Err(error) = now.check_parts(place, survey) {
+        let before = Self::read(scratch);
+        let mut now = before.clone();
+        now.compare(Disk::of(medium(target), survey), survey, |disk| match rules {
+            Some(rules) => disk.missed(survey, rules),
+            None => {
+                let keep = Keep::Counts(Policy { last: u32::MAX, ..Policy::default() });
+                let mut missed =
+                    disk.missed(survey, &PruneOptions { keep, zone: TimeZone::UTC, now_ms: 0, dry_run: true });
+                let pruned = if missed.is_empty() { Vec::new() } else { repository.pruned_by_owner() };
+                missed.retain(|name| !pruned.contains(name));
+                missed
+            }
+        });
+        now.keys_since = before.keys_since(survey);
+        let drilled = survey.with(Verdict::Own).filter(|at| survey.contents.listed[*at].drilled);
+        let mut proven = drilled.filter_map(|at| recipients_tag(&survey.contents.manifest(at)?.recipients));
+        let current = now.keys_since.as_ref().map(|(keys, _)| keys);
+        now.keys_proven = proven.find(|keys| Some(keys) == current).or(now.keys_proven);
+        if let Err(error) = now.check_parts(repository.place(), survey) {
             tracing::warn!(%error, target = target.name, "cannot look for the parts of the backups");
         }
         now.forget_accepted(survey);
-        if now != before {
-            let bytes =
-                create_private_dir(scratch).and_then(|()| serde_json::to_vec(&now).map_err(std::io::Error::other));
-            if let Err(error) = bytes.and_then(|bytes| write_private(&scratch.join(FILE), &bytes)) {
-                tracing::warn!(%error, target = target.name, "cannot record which backups the target has");
-            }
+        if now != before
+            && let Err(error) = now.write(scratch)
+        {
+            tracing::warn!(%error, target = target.name, "cannot record which backups the target has");
         }
         now
     }
 
-    fn next(&self, medium: String, survey: &Survey, rules: &PruneOptions) -> Self {
-        let (contents, is_unconfirmed) = (&survey.contents, survey.is_unconfirmed());
-        let (name, is_gone) =
-            (|at: usize| contents.listed[at].name.clone(), |name: &&String| contents.find(name).is_none());
-        // The original server may prune everything else.
-        let own =
-            Vec::from_iter(survey.with(Verdict::Own).filter(|at| !is_unconfirmed || survey.is_since_restore(*at)));
-        let losses = survey.losses.iter().filter(|loss| loss.kind != LossKind::RestoredCopy && !is_unconfirmed);
-        let is_pinned = |at: &usize| contents.listed[*at].pinned && !contents.has_guard_pin(*at);
-        let mut now = Self {
-            medium,
-            own: own.iter().map(|at| name(*at)).collect(),
-            pinned: own.iter().copied().filter(is_pinned).map(name).collect(),
-            guarded: losses.clone().filter(|loss| !loss.is_accepted).map(|loss| name(loss.last)).collect(),
-            incomplete: self.incomplete.iter().filter(|name| !is_gone(name)).cloned().collect(),
-            checked: self.checked.clone(),
-            away: self.away.iter().filter(is_gone).cloned().collect(),
-            vanished: self.vanished.iter().filter(is_gone).cloned().collect(),
-            keys_since: self.keys_since(survey),
-        };
-        let newest_gone = self.own.last().filter(is_gone);
-        let is_rotated = now.medium != self.medium || newest_gone.is_some() && now.away.len() < self.away.len();
-        now.away.extend(newest_gone.cloned());
-        if !is_rotated && !now.own.starts_with(&self.own) {
-            let gone = Vec::from_iter(self.own.iter().filter(is_gone));
-            // Later backups have pushed older ones out: those of another node, and those that this machine made before it was rolled back.
-            let new = losses.filter(|loss| !loss.is_accepted && !self.guarded.contains(&name(loss.last)));
-            let later = new.flat_map(|loss| (loss.first..=loss.last).filter(move |at| survey.is_in(loss, *at)));
-            let listed = own.iter().copied().chain(survey.with(Verdict::Ahead)).chain(later);
-            now.vanished.extend(kept_of(&gone, listed.map(|at| Candidate::from(&contents.listed[at])), rules));
-            now.vanished.extend(self.pinned.iter().filter(is_gone).cloned());
+    /// Replaces the list of the backups that stay damaged.
+    pub(super) fn note_damaged(scratch: &Path, damaged: Vec<String>) {
+        if let Err(error) = (Self { damaged, ..Self::read(scratch) }).write(scratch) {
+            tracing::warn!(%error, "cannot record which backups are damaged");
         }
-        // Unless an admin gave it up, and another node pruned it meanwhile.
-        now.vanished.extend(self.guarded.iter().filter(is_gone).filter(|_| !is_rotated).cloned());
-        now.vanished.sort();
-        now.vanished.dedup();
-        now.vanished.drain(..now.vanished.len().saturating_sub(BACKUP_VANISHED_MAX));
-        now.away.drain(..now.away.len().saturating_sub(BACKUP_REMEMBERED_MAX));
-        now
+    }
+
+    fn compare(&mut self, disk: Disk, survey: &Survey, missed: impl Fn(&Disk) -> Vec<String>) {
+        let is_listed = |name: &String| survey.contents.find(name).is_some();
+        self.vanished.retain(|name| !is_readable(survey, name));
+        self.incomplete.retain(is_listed);
+        // The system may give two disks one ID, or one disk another after a restart.
+        let is_possible = |known: &Disk| known.medium == disk.medium || known.own.last().is_some_and(is_listed);
+        let possible = self.disks.iter().enumerate().filter(|(_, known)| is_possible(known));
+        if let Some((at, known)) = possible.max_by_key(|(_, known)| known.own.iter().rfind(|name| is_listed(name))) {
+            let missed = missed(known);
+            // If nothing of it is left, it may be away.
+            if missed.is_empty() || known.own.iter().any(is_listed) {
+                self.damaged.retain(|name| is_listed(name) || !known.own.contains(name));
+                self.disks.remove(at);
+            }
+            self.vanished.extend(missed);
+        }
+        self.disks.push(disk);
+        self.vanished.sort();
+        self.vanished.dedup();
+        self.vanished.drain(..self.vanished.len().saturating_sub(BACKUP_VANISHED_MAX));
+        self.disks.drain(..self.disks.len().saturating_sub(BACKUP_REMEMBERED_MAX));
     }
 
     /// Looks for the parts of the server's backups after each full one, and for as long as one is missing.
     fn check_parts(&mut self, place: &dyn Place, survey: &Survey) -> Result<(), TargetError> {
         let contents = &survey.contents;
-        let own = || self.own.iter().filter_map(|name| contents.find(name));
+        let own = watched(survey);
         let is_full = |at: &usize| contents.manifest(*at).is_some_and(|manifest| manifest.kind == BackupKind::Full);
-        let newest = own().rfind(is_full).map(|at| contents.listed[at].name.clone());
+        let newest = own.iter().copied().rfind(is_full).map(|at| contents.listed[at].name.clone());
         if newest != self.checked || !self.incomplete.is_empty() {
-            self.incomplete = contents.incomplete(place, &Vec::from_iter(own()))?;
+            self.incomplete = contents.incomplete(place, &own)?;
             self.checked = newest;
         }
         Ok(())
@@ -139,18 +207,20 @@ impl Inventory {
         for (_, statement) in survey.contents.statements() {
             let accepted = match statement {
                 Statement::Vanished { backups } => backups,
-                Statement::Accepted(accepted) => std::slice::from_ref(&accepted.last),
-                Statement::History(_) | Statement::Replacement { .. } | Statement::Hold { .. } => continue,
+                Statement::Accepted(accepted) if !survey.server.has_hold() => std::slice::from_ref(&accepted.last),
+                _ => continue,
             };
-            self.vanished.retain(|name| !accepted.contains(name));
-            self.incomplete.retain(|name| !accepted.contains(name));
+            for names in [&mut self.vanished, &mut self.incomplete, &mut self.damaged] {
+                names.retain(|name| !accepted.contains(name));
+            }
         }
     }
 
-    /// The backups that have vanished or lack a part, the oldest first.
+    /// The backups that have vanished or cannot be restored, the oldest first.
     pub(super) fn lost(&self) -> Vec<String> {
-        let mut lost = [&self.vanished[..], &self.incomplete].concat();
+        let mut lost = [&self.vanished[..], &self.incomplete, &self.damaged].concat();
         lost.sort();
+        lost.dedup();
         lost
     }
 
@@ -164,10 +234,8 @@ impl Inventory {
     }
 
     /// Ends the alarm on this node, also where no marker counts because the repository is empty.
-    pub(super) fn forget_vanished(mut self, scratch: &Path) -> std::io::Result<()> {
-        self.vanished.clear();
-        self.incomplete.clear();
-        write_private(&scratch.join(FILE), &serde_json::to_vec(&self)?)
+    pub(super) fn forget_vanished(self, scratch: &Path) -> std::io::Result<()> {
+        Self { vanished: Vec::new(), incomplete: Vec::new(), damaged: Vec::new(), ..self }.write(scratch)
     }
 }
 

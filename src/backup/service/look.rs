@@ -12,15 +12,13 @@ use utoipa::ToSchema;
 use super::inventory::Inventory;
 use crate::BackupError;
 use crate::drill::{DrillFailure, DrillReport, LiveComparison};
+use crate::limits::BACKUP_CLOCK_SLACK_MS;
 use crate::manifest::{BackupKind, Manifest, ManifestError, PartKind};
 use crate::repository::decide::reason_to_keep;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Candidate, Contents, Drill, Listed, Repository, windows};
 use crate::restore::{Counts, RestoreEstimate};
 use crate::target::{self, Patience, TargetError};
-
-/// The clocks of the two nodes may differ by this much without one thinking that the other was ahead.
-const CLOCK_SLACK_MS: u64 = 600_000;
 
 /// Why a target does not answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -158,7 +156,7 @@ fn of(manifest: &Manifest, base: Seen) -> Seen {
         started_ms: manifest.made_ms(),
         finished_ms: manifest.finished_ms,
         index: manifest.until.index,
-        until_ms: manifest.until.at_ms,
+        until_ms: manifest.last_ms(),
         stored_bytes: manifest.stored_bytes,
         snapshot_bytes: snapshot.map(|part| part.size).sum(),
         files: manifest.blobs,
@@ -325,9 +323,6 @@ impl Look {
             })
         });
         let newest = own.clone().next_back();
-        let keys_of = |at: usize| contents.manifest(at).map(|manifest| &manifest.recipients);
-        let is_key_proven =
-            own.clone().any(|at| contents.listed[at].drilled && keys_of(at) == newest.and_then(keys_of));
         let good_drill = reports.iter().copied().filter(|one| one.good).max_by_key(|one| one.started_ms);
         Self {
             backups: own.clone().map(|at| Seen::surveyed(survey, at)).collect(),
@@ -339,7 +334,7 @@ impl Look {
             has_history: newest.is_some_and(|at| survey.is_since_restore(at)),
             damaged,
             drills: DrillResults::of(&reports),
-            keys: inventory.keys_since.map(|(_, since_ms)| (since_ms, is_key_proven)),
+            keys: inventory.keys_since.map(|(keys, since_ms)| (since_ms, Some(keys) == inventory.keys_proven)),
             restore_estimate: newest
                 .and_then(|at| RestoreEstimate::of(&contents.listed, &contents.listed[at].name, good_drill)),
             is_readable: survey.with(Verdict::Unreadable).next().is_none()
@@ -362,14 +357,14 @@ impl Look {
     /// The newest backup. One from a time when the clock was ahead says nothing of today.
     #[must_use]
     pub(super) fn newest(&self, now_ms: u64) -> Option<&Seen> {
-        self.backups.iter().rev().find(|seen| seen.started_ms <= now_ms + CLOCK_SLACK_MS)
+        self.backups.iter().rev().find(|seen| seen.started_ms <= now_ms + BACKUP_CLOCK_SLACK_MS)
     }
 
     /// When the newest backup was begun that is a full one, and the newest of either kind; 0: none.
     #[must_use]
     pub(super) fn newest_ms(&self, now_ms: u64) -> (u64, u64) {
         let newest = |full: bool| {
-            let past = self.backups.iter().filter(|seen| seen.started_ms <= now_ms + CLOCK_SLACK_MS);
+            let past = self.backups.iter().filter(|seen| seen.started_ms <= now_ms + BACKUP_CLOCK_SLACK_MS);
             let ours = past.filter(|seen| seen.full || !full);
             ours.map(|seen| seen.started_ms).max().unwrap_or(0)
         };

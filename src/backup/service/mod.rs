@@ -8,6 +8,7 @@
 mod ahead;
 mod alarms;
 mod coming;
+mod damage;
 mod drills;
 mod due;
 mod duty;

@@ -11,10 +11,9 @@ use super::jobs::{Job, JobKind, JobOutcome, JobProgress, JobState};
 use super::look::DrillResults;
 use super::{BackupOptions, BackupService, lost, status};
 use crate::crypt::{CryptError, Identity, Recipient};
-use crate::job::Damage;
 use crate::job::{self, Extra, Facts, Source};
 use crate::manifest::{BackupKind, Signer};
-use crate::repository::survey::{Survey, Verdict};
+use crate::repository::survey::Survey;
 use crate::repository::{Contents, Keep, Policy, PruneReport, Repository, VerifyReport, Wrong, chain};
 use crate::{BackupError, Pace, Progress, Watch, program};
 
@@ -89,24 +88,8 @@ impl Work<'_> {
             // A call that was given up, and not what the target said.
             return BackupError::Cancelled.into();
         }
-        if let JobKind::Verify { backup } | JobKind::Drill { backup } = &job.work {
-            if ended.outcome.code.as_ref().is_some_and(|code| code.starts_with("part_")) {
-                Damage { text: ended.outcome.text.clone(), ..Damage::default() }.write(&self.scratch);
-            } else if ended.state == JobState::Done && backup.is_none() {
-                Damage::clear(&self.scratch);
-            }
-        }
+        self.note_check(repository, &job.work, &ended);
         ended
-    }
-
-    /// After damage was found: lists all of it for the run, and says whether the newest backup is affected.
-    fn find_damage(&self, repository: &Repository, watch: Watch<'_>) -> Result<bool, BackupError> {
-        let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return Ok(false) };
-        let report = repository.verify(None, watch)?;
-        Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), ..damage }
-            .write(&self.scratch);
-        let newest = self.survey.with(Verdict::Own).next_back().map(|at| &self.survey.contents.listed[at].name);
-        Ok(newest.is_some_and(|newest| !report.good.contains(newest)))
     }
 
     /// Whether a backup that an incremental one would depend on has failed its drill. Missing files are stored again by any backup.
@@ -140,14 +123,14 @@ impl Work<'_> {
         let kind =
             if full || is_damaged || self.has_failed_drill() { BackupKind::Full } else { BackupKind::Incremental };
         let outcome = job::run_after(&source, (repository, self.survey), &job::Job { kind, recipients }, watch)?;
-        match Damage::read(&self.scratch).filter(|_| outcome.made.is_some() || !is_damaged) {
-            // Nothing can be replaced there, so the older backups stay damaged.
-            Some(damage) if self.target.append_only => Damage { is_avoided: true, ..damage }.write(&self.scratch),
-            Some(_) => Damage::clear(&self.scratch),
-            None => {}
+        if outcome.made.is_some() || !is_damaged {
+            self.settle_damage(repository, watch);
         }
 
         let mut text = outcome.reason.clone();
+        if kind == BackupKind::Full && !full {
+            text = text.replace(job::FULL_ASKED_FOR, "the newest backup is damaged, or has failed its drill");
+        }
         if let Some(made) = &outcome.made {
             text = format!("{} stored up to record {}: {text}", made.name, made.manifest.until.index);
         }
