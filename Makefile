@@ -44,6 +44,9 @@ MYPY := $(TARGET_DIR)/linters/bin/mypy --strict --python-version 3.8 --cache-dir
 NODE_TEST := HOLDFAST_PROGRAM="$(abspath $(or $(HOLDFAST),$(DEV_BINARY)))" node --test --test-reporter=spec
 # These lose data if a tail is merged without a proven fork, a truncated log may vote, or a node is retired too early.
 PROCEDURE_SEEDS := cluster-join-again:24 pair-join-again:10 cluster-truncate-log:4 cluster-remove:7
+# These fail if a restore rejects a renamed log part, pruning removes a last copy, or only the newest chain restores by time.
+REPOSITORY_SEEDS := repeat-range,retry-schedule,fail-backups:104 roll-back,pass-year,accept-losses:114 restore,rotate-disk,expire-vault:148 \
+  run-spare,run-stranger,run-clone:109 add-standby,switch-over,kill-run:111
 PROCEDURES := tests/procedures/run.py "$(or $(HOLDFAST),$(DEV_BINARY))" --logs $(TARGET_PATH)/procedures
 
 PACKAGE_GROUPS := $(sort $(shell grep -o '^[a-z][a-z0-9-]*' tests/tools/packages.txt))
@@ -162,6 +165,7 @@ test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help 
 test-procedures: network $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
 	printf -- '--only %s --seeds %s\n' $(subst :, ,$(PROCEDURE_SEEDS)) | xargs -L 1 -P 4 $(PROCEDURES) --steps 3
 	$(PROCEDURES) --seeds 1-8 --steps 5 --jobs 8
+	printf -- '--only %s --seeds %s\n' $(subst :, ,$(REPOSITORY_SEEDS)) | xargs -L 1 -P 6 $(PROCEDURES) --suite repository --steps 3
 
 test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network faults, model checks, installer and updates
 	$(NEXTEST) slow
@@ -264,6 +268,9 @@ sim-cluster: ui nextest ## Run FAULTS random faults (default 1000) on simulated 
 
 procedures: network $(if $(HOLDFAST),,dev) ## Run 500 random administrative procedures under faults; SEED=n or SEED=51-100 chooses others
 	$(PROCEDURES) --seeds $(or $(SEED),1-50) --steps 10 --jobs 8
+
+procedures-backup: network $(if $(HOLDFAST),,dev) ## Run 300 random procedures on backup repositories; SEED=n or SEED=31-60 chooses others
+	$(PROCEDURES) --suite repository --seeds $(or $(SEED),1-30) --steps 10 --jobs 6
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
 	tests/fuzz/run.sh

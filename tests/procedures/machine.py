@@ -54,10 +54,12 @@ class Response:
 
 
 class Machine:
-    def __init__(self, index: int, binary: str, folder: Path, pass_through: bool) -> None:
+    def __init__(
+        self, index: int, binary: str, folder: Path, pass_through: bool, launcher: tuple[str, ...] = ()
+    ) -> None:
         self.name, self.binary, self.pass_through = f"m{index}", binary, pass_through
         self.data, self.log = folder / self.name, folder / f"{self.name}.log"
-        self.link = Link(index)
+        self.link, self.launcher = Link(index), launcher
         self.number = 0
         self.replica = False
         self.damaged = False
@@ -83,7 +85,7 @@ class Machine:
         return server is not None and server.poll() is None
 
     def command_line(self, *args: object) -> list[str]:
-        return [*self.link.enter, self.binary, *map(str, args), "--data", str(self.data)]
+        return [*self.link.enter, *self.launcher, self.binary, *map(str, args), "--data", str(self.data)]
 
     def start(self) -> None:
         with self.lock, self.log.open("ab") as log:

@@ -17,8 +17,10 @@ from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
-from catalogue import PROCEDURES
+import catalogue
+import repository
 
+SUITES = {"nodes": list(catalogue.PROCEDURES), "repository": list(repository.PROCEDURES)}
 NAMESPACES = ["unshare", "--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"]
 STEP_SECONDS_MAX = 300
 TRACE_LINES = 30
@@ -30,8 +32,11 @@ def parse_seeds(text: str) -> list[int]:
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__, epilog=f"Procedures: {', '.join(PROCEDURES)}")
+    epilog = " ".join(f"Procedures of {suite}: {', '.join(names)}." for suite, names in SUITES.items())
+    parser = argparse.ArgumentParser(description=__doc__, epilog=epilog)
     parser.add_argument("binary", type=os.path.abspath)
+    parser.add_argument("--suite", choices=SUITES, default="nodes", help="what is administered (default: nodes)")
+    parser.add_argument("--old-binary", type=os.path.abspath, help="a release that makes a repository's first backups")
     parser.add_argument("--seeds", type=parse_seeds, default=[1], help="such as 7 or 1-50,60 (default: 1)")
     parser.add_argument("--steps", type=int, default=10, help="procedures per seed (default: 10)")
     parser.add_argument("--jobs", type=int, default=1, help="seeds that run at once (default: 1)")
@@ -42,11 +47,15 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
 
     def matching(patterns: str) -> list[str]:
-        return [name for name in PROCEDURES if any(fnmatch(name, pattern) for pattern in patterns.split(","))]
+        return [
+            name for name in SUITES[options.suite] if any(fnmatch(name, pattern) for pattern in patterns.split(","))
+        ]
 
     options.names = [name for name in matching(options.only) if name not in matching(options.without)]
     if not options.names or not options.seeds or options.steps < 1:
         parser.error("nothing to run")
+    if options.old_binary and options.suite != "repository":
+        parser.error("--old-binary needs --suite repository")
     return options
 
 
@@ -54,8 +63,9 @@ def describe_failure(options: argparse.Namespace, seed: int, logs: Path, failure
     """All steps and faults, and the last commands. The users' writes are only in the file."""
     lines = [line for line in (logs / "trace.log").read_text().splitlines() if line[13:14] != " "]
     steps = [line for line in lines[:-TRACE_LINES] if " PROCEDURE " in line or " FAULT " in line]
-    command = f"{sys.argv[0]} {options.binary} --seeds {seed} --steps {options.steps}"
+    command = f"{sys.argv[0]} {options.binary} --suite {options.suite} --seeds {seed} --steps {options.steps}"
     command += f" --only '{options.only}' --without '{options.without}'"
+    command += f" --old-binary {options.old_binary}" if options.old_binary else ""
     parts = [f"seed {seed} FAILED", *steps, *lines[-TRACE_LINES:], *failures, f"logs: {logs}", f"repeat: {command}"]
     return "\n    ".join(parts)
 
@@ -65,7 +75,8 @@ def run_seed(options: argparse.Namespace, seed: int) -> Any:
     shutil.rmtree(logs, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix=f"procedures-{seed}-") as name:
         folder, script = Path(name), str(Path(__file__).with_name("scenario.py"))
-        line = [*NAMESPACES, sys.executable, script, options.binary, name, str(seed), str(options.steps)]
+        line = [*NAMESPACES, sys.executable, script, options.binary, options.old_binary or "", options.suite]
+        line += [name, str(seed), str(options.steps)]
         try:
             with (folder / "trace.log").open("w") as trace:
                 limit = options.steps * STEP_SECONDS_MAX

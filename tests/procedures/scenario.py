@@ -12,6 +12,7 @@ from random import Random
 
 import network
 import oracle
+import repository
 import retention
 from catalogue import PROCEDURES, draw
 from report import Failure, NotYet, count, counts, fail, fail_with_traceback, failures
@@ -52,11 +53,14 @@ def diagnose(world: World) -> None:
 def main() -> None:
     if os.getpid() != 1:
         sys.exit("use run.py: this changes the network of its namespace")
-    binary, folder, seed, steps, *names = sys.argv[1:]
+    binary, old_binary, suite, folder, seed, steps, *names = sys.argv[1:]
     network.start_router()
     world = World(int(seed), binary, Path(folder))
     try:
-        play(world, int(seed), int(steps), names)
+        if suite == "repository":
+            repository.play(world, int(seed), int(steps), names, old_binary)
+        else:
+            play(world, int(seed), int(steps), names)
     except (Failure, NotYet) as failure:
         fail(str(failure))
         diagnose(world)

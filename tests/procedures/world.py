@@ -24,6 +24,7 @@ class World:
         self.random, self.binary, self.folder = Random(seed), binary, folder
         # Without pass-through, the oracle reads a standby's own data.
         self.pass_through = self.chance(0.3)
+        self.launcher: tuple[str, ...] = ()  # comes before the binary in the command lines of new machines
         self.machines: list[Machine] = []
         self.nodes: list[Machine] = []  # the members that have data
         self.checked: list[Machine] = []  # those of the last check
@@ -48,7 +49,9 @@ class World:
         return self.random.sample(machines, len(machines))
 
     def new_machine(self) -> Machine:
-        self.machines.append(Machine(len(self.machines) + 1, self.binary, self.folder, self.pass_through))
+        self.machines.append(
+            Machine(len(self.machines) + 1, self.binary, self.folder, self.pass_through, self.launcher)
+        )
         return self.machines[-1]
 
     @property
