@@ -169,7 +169,7 @@ const fn explain(reason: MergeReason) -> &'static str {
             "messages of this server with other reactions, votes, confirmations or pins in the source"
         }
         MergeReason::FileMissing => "a file is missing or damaged: use another copy, or --skip-damaged-files",
-        MergeReason::FileSkipped => "missing or damaged files",
+        MergeReason::FileSkipped => "files that are missing, damaged or were removed on this server",
         MergeReason::TooLarge => "messages or edit histories that are too large",
         MergeReason::EvidenceUncovered => {
             "evidence that this server does not cover: set the hold or period, and merge again"

@@ -2,7 +2,8 @@
 //! becomes commands like any other. Must never propose text that is not of this installation, and never show text to the admin who
 //! asks for it.
 
-use std::collections::BTreeSet;
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -17,10 +18,10 @@ use holdfast_core::entry::Digest;
 use holdfast_core::ids::ChannelId;
 use holdfast_core::ids::MessageId;
 use holdfast_core::keys::Key;
+use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows;
-use holdfast_core::view::{Direction, ViewExt as _};
+use holdfast_core::view::{Direction, View, ViewExt as _};
 use holdfast_store::node::Node;
-use holdfast_store::projection::Projection;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
@@ -29,6 +30,7 @@ use super::fetch::{Source, Stage, Tell};
 use super::file;
 use super::open::Opened;
 use super::plan::{Catalogue, Moment};
+use super::renumber::Renumbered;
 use super::stage::Staging;
 use super::{Checked, build_and_open, check_room, fetch, try_keys};
 use crate::crypt::Identity;
@@ -130,7 +132,7 @@ pub fn put_back(
     check_room(&options.scratch, checked.unpacked_bytes())?;
     let staging = Staging::begin(&place(&options.scratch))?;
     let opened = build_and_open(&source, &checked, staging.dir())?;
-    same_history(&opened, (live, options))?;
+    let is_same_history = same_history(&opened, (live, options))?;
     source.enter(Stage::Placing)?;
     let mut report = LiveReport {
         backup: checked.plan.newest().name(),
@@ -141,12 +143,17 @@ pub fn put_back(
         failed: 0,
         problems: Vec::new(),
     };
-    let then = opened.node.projection();
-    let mut work = Comparison { source: &source, then, live, options, put, report: &mut report };
-    work.stream(options.channel)?;
-    let threads = Key::ThreadAt(options.channel, 0)..=Key::ThreadAt(options.channel, u64::MAX);
-    for (_, thread) in then.rows::<rows::Reference>(threads, Direction::Up, usize::MAX).map_err(RestoreError::state)? {
-        work.stream(ChannelId(thread.id))?;
+    let (state, now_ms) = (opened.node.projection(), holdfast_base::clock::now_ms());
+    let renumbered = (!is_same_history).then(|| Renumbered::new(state, live.projection(), now_ms)).transpose()?;
+    let then: &dyn View = renumbered.as_ref().map_or(state, |renumbered| renumbered);
+    let mut work = Comparison { source: &source, then, live, options, put, report: &mut report, moved: HashMap::new() };
+    work.conversation(options.channel)?;
+    // A merge puts a lost direct message, group or thread into the one that the server has by then.
+    for found in scan::by_id::<rows::Reference>(live.projection(), |id| Key::ChannelAlias(ChannelId(id))) {
+        let (lost, alias) = found?;
+        if alias.id == options.channel.0 {
+            work.conversation(ChannelId(lost))?;
+        }
     }
     drop(opened); // before the scratch directory goes
     Ok(report)
@@ -166,12 +173,12 @@ fn check(source: &Source<'_>, options: &LiveOptions) -> Result<Checked, RestoreE
 }
 
 /// Anybody could sign a backup with a key of their own, so without a signer the texts must be those of this very log. In another history
-/// a message is recognised by its ID.
-fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Result<(), RestoreError> {
+/// a message is recognised by its ID. Returns whether the state is known to be of this log.
+fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Result<bool, RestoreError> {
     let chain: Option<Digest> = live.log().chain_hash_at(opened.index).ok();
     match chain {
-        _ if options.signer.is_some() => Ok(()),
-        Some(chain) if chain == opened.chain => Ok(()),
+        Some(chain) if chain == opened.chain => Ok(true),
+        _ if options.signer.is_some() => Ok(false),
         Some(_) => Err(RestoreError::OtherHistory),
         None => Err(RestoreError::HistoryUnknown),
     }
@@ -180,18 +187,74 @@ fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Resu
 /// Goes through a conversation as it was, and proposes what is to change. A dry run differs only in `put` and in not storing files.
 struct Comparison<'a, 'b> {
     source: &'a Source<'a>,
-    then: &'a Projection,
+    then: &'a dyn View,
     live: &'a Node,
     options: &'a LiveOptions,
     put: Put<'b>,
     report: &'a mut LiveReport,
+    /// The `seq` of each message of the server, by stream and ID. Read when a message is not where it was.
+    moved: HashMap<ChannelId, HashMap<u64, u64>>,
 }
 
 impl Comparison<'_, '_> {
-    /// Does it for a channel or for one thread.
-    fn stream(&mut self, id: ChannelId) -> Result<(), RestoreError> {
+    /// Does it for a conversation of the backup and its threads.
+    fn conversation(&mut self, id: ChannelId) -> Result<(), RestoreError> {
+        let (then, live, target) = (self.then, self.live.projection(), self.options.channel);
+        self.stream(id, target)?;
+        for found in scan::by_id::<rows::Reference>(then, |seq| Key::ThreadAt(id, seq)) {
+            let (root, thread) = found?;
+            let root = self.locate((id, root), target)?;
+            let here = root.map(|seq| live.row::<rows::Reference>(Key::ThreadAt(target, seq))).transpose()?.flatten();
+            self.stream(ChannelId(thread.id), ChannelId(here.unwrap_or(thread).id))?;
+        }
+        Ok(())
+    }
+
+    /// The `seq` that a message of the backup has on the server. It is another one if the message was merged or came in a diverged tail.
+    fn locate(&mut self, (id, seq): (ChannelId, u64), target: ChannelId) -> Result<Option<u64>, RestoreError> {
+        let live = self.live.projection();
+        let Some(old) = self.then.row::<rows::Message>(Key::Message(id, seq))? else { return Ok(None) };
+        if live.row::<rows::Message>(Key::Message(target, seq))?.is_some_and(|new| new.id == old.id) {
+            return Ok(Some(seq));
+        }
+        let moved = match self.moved.entry(target) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(free) => {
+                let all = scan::by_id::<rows::Message>(live, |seq| Key::Message(target, seq));
+                free.insert(all.map(|found| found.map(|(seq, row)| (row.id, seq))).collect::<Result<_, _>>()?)
+            }
+        };
+        Ok(moved.get(&old.id).copied())
+    }
+
+    /// Points a quote and a forward at the same messages as in the backup, or at none.
+    fn relocate(
+        &mut self,
+        extras: &mut rows::Extras,
+        (id, target): (ChannelId, ChannelId),
+    ) -> Result<(), RestoreError> {
+        if !floor::is_expired_reference(extras.quote)
+            && let Some(quoted) = self.then.row::<rows::Message>(Key::Message(id, extras.quote))?
+        {
+            let has_expired = floor::of(self.live.projection(), target)?.has_expired(quoted.id, quoted.created_ms);
+            let is_gone = self.live.projection().get(&Key::Message(target, extras.quote))?.is_none();
+            let fallback = if has_expired && is_gone { extras.quote } else { 0 };
+            extras.quote = self.locate((id, extras.quote), target)?.unwrap_or(fallback);
+        }
+        if let Some(from) = &mut extras.forwarded {
+            let key = Key::Message(ChannelId(from.channel), from.seq);
+            let [there, here] = [self.then, self.live.projection()].map(|view| view.row::<rows::Message>(key));
+            if there?.zip(here?).is_some_and(|(there, here)| there.id != here.id) {
+                (from.channel, from.seq) = (0, 0);
+            }
+        }
+        Ok(())
+    }
+
+    /// Does it for a channel or for one thread, which is `target` on the server.
+    fn stream(&mut self, id: ChannelId, target: ChannelId) -> Result<(), RestoreError> {
         let backup = self.report.backup.clone();
-        let mut batch = Batch { options: self.options, stream: id, backup, messages: Vec::new(), bytes: 0 };
+        let mut batch = Batch { options: self.options, stream: target, backup, messages: Vec::new(), bytes: 0 };
         let mut next = 0;
         loop {
             self.source.go_on()?;
@@ -202,7 +265,7 @@ impl Comparison<'_, '_> {
             next = last + 1;
             for (key, old) in &page {
                 let Key::Message(_, seq) = *key else { continue };
-                let full = self.message((id, seq), old)?.and_then(|message| batch.add(message));
+                let full = self.message(((id, seq), target), old)?.and_then(|message| batch.add(message));
                 self.propose(full)?;
             }
         }
@@ -219,19 +282,21 @@ impl Comparison<'_, '_> {
     /// What is to be proposed of one message; everything else is counted.
     fn message(
         &mut self,
-        (id, seq): (ChannelId, u64),
+        (place, target): ((ChannelId, u64), ChannelId),
         old: &Arc<rows::Message>,
     ) -> Result<Option<RestoredMessage>, RestoreError> {
         if old.deleted_ms != 0 || self.options.messages.as_ref().is_some_and(|wanted| !wanted.contains(&old.id)) {
             return Ok(None);
         }
         self.report.found += 1;
-        let new = self.live.projection().row::<rows::Message>(Key::Message(id, seq)).map_err(RestoreError::state)?;
+        let seq = self.locate(place, target)?.unwrap_or(place.1);
+        let new = self.live.projection().row::<rows::Message>(Key::Message(target, seq))?;
         if let Some(verdict) = judge(old, new.as_deref(), self.options.overwrite) {
             self.report.outcome = self.report.outcome.plus(verdict);
             return Ok(None);
         }
-        let mut content = restores::content_of(self.then, (id, seq), old.id).map_err(RestoreError::state)?;
+        let mut content = restores::content_of(self.then, place, old.id)?;
+        content.extras.iter_mut().try_for_each(|extras| self.relocate(extras, (place.0, target)))?;
         let is_deleted = new.is_some_and(|new| new.deleted_ms != 0);
         let mut problem = None;
         let content = if self.live.level() < CONTENT_LEVEL {

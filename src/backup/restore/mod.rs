@@ -20,6 +20,7 @@ pub mod open;
 pub(crate) mod plan;
 mod purpose;
 mod removals;
+mod renumber;
 mod resume;
 mod retention;
 pub mod returning;

@@ -7,6 +7,7 @@ use holdfast_core::retention::manifest::Manifest;
 use super::history::{Contents, History};
 use super::{BackupSource, Job, MergeReason, Result, other_installation};
 use crate::restore::fetch::Source;
+use crate::restore::renumber::Renumbered;
 use crate::restore::{Moment, Plan, RestoreError, build_and_open, check, check_room};
 use crate::retention_list::{self, RetentionList};
 use crate::{BackupError, limits};
@@ -27,7 +28,8 @@ pub(super) fn merge(job: &mut Job<'_>, backup: &BackupSource, scratch: &Path) ->
     let opened = build_and_open(&source, &checked, scratch)?;
     let later = later_removals(job, backup, &checked.plan)?;
     let contents = Contents::Repository(place, &backup.keys);
-    job.merge_history(&History::new(opened.node.projection(), contents, &later, job.live.projection())?)
+    let state = Renumbered::new(opened.node.projection(), job.live.projection(), holdfast_base::clock::now_ms())?;
+    job.merge_history(&History::new(&state, contents, &later, job.live.projection())?)
 }
 
 /// The erasures and floors that followed the backup. All kept lists count, because the newest may be the running server's.

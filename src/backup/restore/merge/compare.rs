@@ -156,15 +156,14 @@ impl Comparison<'_, '_> {
         let mut resent = HashMap::new();
         for at in plan.known.values().filter(|at| !unmatched.is_empty() && !matched.contains(&at.seq)) {
             let row = self.live.row::<Message>(Key::Message(target.unwrap_or(id), at.seq))?.unwrap_or_default();
-            resent.insert((row.sender, row.client_id.clone()), (*at, (row.edits == 0).then(|| hash_of(&row))));
+            resent.insert((row.sender, row.client_id.clone()), *at);
         }
         for seq in unmatched {
             self.job.check_cancelled()?;
             let Some(row) = source.row::<Message>(Key::Message(id, seq))? else { continue };
-            let twin = resent
-                .remove(&(row.sender, row.client_id.clone()))
-                .filter(|(_, text)| !row.is_stub() && (row.edits > 0 || text.is_none_or(|text| text == hash_of(&row))));
-            if let Some((target, (at, _))) = target.zip(twin) {
+            if let Some((target, at)) = target.zip(resent.remove(&(row.sender, row.client_id.clone())))
+                && self.is_resent(((id, seq), &row), (target, at.seq))?
+            {
                 plan.known.insert(row.id, at);
                 plan.changes.extend(self.shared(((id, seq), &row), (target, at.seq), marked.contains(&seq))?);
             } else {
@@ -172,6 +171,25 @@ impl Comparison<'_, '_> {
             }
         }
         Ok(plan)
+    }
+
+    /// Whether two messages with one sender and client ID are the same. A client that was rolled back too may have used the ID again.
+    fn is_resent(&self, (place, row): (Place, &Message), at: Place) -> Result<bool> {
+        let Some(here) = self.live.row::<Message>(Key::Message(at.0, at.1))?.filter(|_| !row.is_stub()) else {
+            return Ok(false);
+        };
+        let is_changed = row.edits > 0 || here.edits > 0;
+        if is_changed && row.created_ms == here.created_ms {
+            return Ok(true);
+        }
+        if row.deleted_ms > 0 || here.deleted_ms > 0 {
+            return Ok(is_random(&row.client_id));
+        }
+        let (lost, present) =
+            (MessageContent::read(self.history.state, place, row)?, MessageContent::read(self.live, at, &here)?);
+        let first_text = lost.versions.first().map_or(&row.body, |old| &old.body);
+        let same_files = lost.files.iter().map(|file| &file.hash).eq(present.files.iter().map(|file| &file.hash));
+        Ok((is_changed || same_files) && first_text == present.versions.first().map_or(&here.body, |old| &old.body))
     }
 
     /// A message that both sides have.
@@ -197,7 +215,8 @@ impl Comparison<'_, '_> {
         if beside.forwarded.is_some() || source.get(&Key::Addition(place.0, place.1))?.is_some() || at_ms == 0 {
             return Ok(None);
         }
-        if here.edited_ms >= at_ms {
+        let is_sent_later = here.id != row.id && here.created_ms > at_ms;
+        if here.edited_ms >= at_ms || is_sent_later {
             let earlier = MessageContent::read(self.live, at, &here)?.versions;
             if is_deletion || earlier.iter().all(|old| old.body != row.body) {
                 self.leave_out((place, row), Some((at, &here)), MergeReason::ChangedHere)?;
@@ -274,6 +293,11 @@ impl Comparison<'_, '_> {
             Some(reason) => Err(reason),
             None => read_whole((self.job, self.history), (place, row), &mut self.counts)?,
         };
+        let files = self.history.state.row::<rows::Files>(Key::Files(place.0, seq))?.unwrap_or_default();
+        if files.files.iter().any(|file| self.history.is_removed(file, row)) {
+            let lost = ((place, row), None, Removal::Edited);
+            self.evidence.offer_message((self.job, self.history), lost, &mut self.counts)?;
+        }
         match whole {
             Ok(message) => {
                 plan.additions.insert(seq, Form::Whole);
@@ -308,8 +332,9 @@ impl Comparison<'_, '_> {
     }
 }
 
-fn hash_of(row: &Message) -> blake3::Hash {
-    blake3::hash(row.body.as_bytes())
+/// Whether it is a UUID of version 4 or 7, which no client uses twice.
+fn is_random(client_id: &[u8]) -> bool {
+    client_id.get(6).is_some_and(|byte| matches!(byte >> 4, 4 | 7))
 }
 
 /// The messages that may have reactions, votes, confirmations or a pin.
@@ -342,9 +367,10 @@ pub(super) fn read_whole(
     let mut content = restores::content_of(history.state, place, row.id)?;
     let mut skipped = 0;
     for file in std::mem::take(&mut content.files) {
-        match history.fetch(job, &file)? {
+        let is_removed = history.is_removed(&file, row);
+        match !is_removed && history.fetch(job, &file)? {
             true => content.files.push(file),
-            false if job.options.skip_damaged_files => skipped += 1,
+            false if is_removed || job.options.skip_damaged_files => skipped += 1,
             false => return Ok(Err(MergeReason::FileMissing)),
         }
     }

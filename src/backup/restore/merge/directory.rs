@@ -13,6 +13,7 @@ use super::history::{Contents, History};
 use super::replay::{Replay, records};
 use super::{Job, MergeReason, Result, other_installation};
 use crate::restore::fetch::Stage;
+use crate::restore::renumber::Renumbered;
 use crate::restore::{RestoreError, check_room};
 
 const TAIL: &str = "tail.jsonl";
@@ -197,8 +198,9 @@ impl Reader<'_, '_> {
         totals.leave_out(MergeReason::RecordsUnplaced, replay.unplaced);
         totals.leave_out(MergeReason::Unreadable, replay.unreadable);
         let (contents, live) = (Contents::Directories(&self.blobs), self.job.live.projection());
-        let mut history = History::new(&replay.state, contents, &Manifest::default(), live)?;
-        history.maybe_deleted = replay.maybe_deleted;
+        let state = Renumbered::new(&replay.state, live, holdfast_base::clock::now_ms())?;
+        let mut history = History::new(&state, contents, &Manifest::default(), live)?;
+        history.maybe_deleted = replay.maybe_deleted.iter().map(|id| state.id(*id)).collect();
         self.job.merge_history(&history)
     }
 

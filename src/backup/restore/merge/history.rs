@@ -19,6 +19,7 @@ use holdfast_core::view::{View, ViewExt as _};
 use super::{Job, Result};
 use crate::crypt::Identity;
 use crate::repository::Place;
+use crate::restore::renumber::Renumbered;
 use crate::restore::{RestoreError, file};
 
 /// Where the contents of a history's files are.
@@ -39,16 +40,27 @@ pub(super) struct History<'a> {
     pub(super) maybe_deleted: HashSet<u64>,
     pub(super) holds_missing: u64,
     pub(super) erasures_missing: u64,
+    /// Until when messages have lost a file that an admin removed on the server, by the file's ID.
+    removed_files: HashMap<String, u64>,
     /// Whether each content that was asked for could be read.
     readable: RefCell<HashMap<Content, bool>>,
 }
 
 impl<'a> History<'a> {
     /// `later` is a list of erasures and floors that may be newer than the state.
-    pub(super) fn new(state: &'a dyn View, contents: Contents<'a>, later: &Manifest, live: &dyn View) -> Result<Self> {
+    pub(super) fn new(
+        state: &'a Renumbered<'a>,
+        contents: Contents<'a>,
+        later: &Manifest,
+        live: &dyn View,
+    ) -> Result<Self> {
         let listed = later.entries.iter().filter_map(|entry| {
             let key = Key::decode(&entry.key)?;
-            Some(Ok((key, Value::decode(&key, &entry.value).ok()?)))
+            let value = Value::decode(&key, &entry.value).ok()?;
+            // A list of the running server has that server's IDs.
+            let is_own = |here: Value| here == value || matches!(key, Key::Floor(_));
+            let key = live.get(&key).map(|here| if here.is_some_and(is_own) { key } else { state.key(key) });
+            Some(key.map(|key| (key, value)))
         });
         let kinds = [Key::Erased(UserId(0)), Key::Floor(ChannelId(0))];
         let (mut erased, mut floors) = (HashMap::<u64, bool>::new(), HashMap::<ChannelId, Vec<Floor>>::new());
@@ -63,7 +75,7 @@ impl<'a> History<'a> {
         let in_force = holds::active(live)?;
         for (id, hold) in holds::active(state)? {
             let here = live.row::<Hold>(Key::Hold(id))?;
-            let is_known = here.is_some_and(|here| here.changed_ms >= hold.changed_ms);
+            let is_known = here.is_some_and(|here| here.changed_ms >= hold.changed_ms && includes(&here, &hold));
             holds_missing += u64::from(!is_known && !in_force.iter().any(|(_, other)| includes(other, &hold)));
         }
         for (user, messages) in &erased {
@@ -72,7 +84,24 @@ impl<'a> History<'a> {
             erasures_missing += u64::from(exists && here.is_none_or(|here| *messages && !here.messages));
         }
         let (maybe_deleted, readable) = (HashSet::new(), RefCell::default());
-        Ok(Self { state, contents, erased, floors, maybe_deleted, holds_missing, erasures_missing, readable })
+        let removed_files = removed_files(state, live)?;
+        Ok(Self {
+            state,
+            contents,
+            erased,
+            floors,
+            maybe_deleted,
+            holds_missing,
+            erasures_missing,
+            removed_files,
+            readable,
+        })
+    }
+
+    /// Whether an admin would have removed this file from this message, if the server had had it.
+    pub(super) fn is_removed(&self, file: &rows::File, message: &rows::Message) -> bool {
+        let until_ms = self.removed_files.get(&data_encoding::HEXLOWER.encode(&file.hash));
+        until_ms.is_some_and(|until_ms| message.created_ms <= *until_ms)
     }
 
     /// If either side has erased a person: whether with their messages.
@@ -110,6 +139,28 @@ impl<'a> History<'a> {
         self.readable.borrow_mut().insert(content, is_read || is_elsewhere);
         Ok(is_read || is_elsewhere)
     }
+}
+
+/// Only the audit log records which files were removed.
+fn removed_files(source: &dyn View, live: &dyn View) -> Result<HashMap<String, u64>> {
+    let mut files = HashMap::<String, u64>::new();
+    if live.get(&Key::FilePurge)?.is_none() {
+        return Ok(files);
+    }
+    for found in scan::by_id::<rows::Audit>(live, Key::Audit) {
+        let (index, record) = found?;
+        if record.action != "files.remove" {
+            continue;
+        }
+        // After a removal that the source knows, a user may have sent the file again.
+        let is_shared = source.row::<rows::Audit>(Key::Audit(index))?.is_some_and(|there| there == record);
+        let after: serde_json::Value = serde_json::from_str(&record.after).unwrap_or_default();
+        for id in after["files"].as_array().into_iter().flatten().filter_map(serde_json::Value::as_str) {
+            let until_ms = files.entry(id.to_owned()).or_default();
+            *until_ms = if is_shared { record.at_ms.max(*until_ms) } else { u64::MAX };
+        }
+    }
+    Ok(files)
 }
 
 /// Whether a hold covers all that another does, as when an admin has placed that one again.

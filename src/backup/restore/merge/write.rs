@@ -11,7 +11,7 @@ use holdfast_core::chat::history::merge::{counterpart, is_merged};
 use holdfast_core::chat::{copies, senders};
 use holdfast_core::command::{Command, ImportHistory};
 use holdfast_core::erasure;
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::{ChannelId, UserId, WebhookId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands as retention;
 use holdfast_core::retention::{floor, scan};
@@ -95,7 +95,8 @@ fn create_accounts(job: &mut Job<'_>, history: &History<'_>, people: impl IntoIt
                     continue;
                 }
                 let (username, role) = (INTEGRATION.to_owned(), Role::Bot.into());
-                rows::User { id: id.0, username, display_name, role, ..rows::User::default() }
+                let created_ms = integration_created_ms(history.state, WebhookId(id.0))?;
+                rows::User { id: id.0, username, display_name, role, created_ms, ..rows::User::default() }
             }
         };
         if history.erasure(live, id.0)?.is_some() {
@@ -108,6 +109,12 @@ fn create_accounts(job: &mut Job<'_>, history: &History<'_>, people: impl IntoIt
     }
     let mut batches = users.chunks(limits::RESTORE_MESSAGES_MAX);
     batches.try_for_each(|users| job.log(Step::People(MergePeople { users: users.to_vec() }), &[]))
+}
+
+/// By this time, a later merge recognises the account that stands for a webhook or slash command.
+fn integration_created_ms(source: &dyn View, id: WebhookId) -> Result<u64> {
+    let webhook = source.row::<rows::Webhook>(Key::Webhook(id))?.map(|row| row.created_ms);
+    Ok(webhook.or(source.row::<rows::Slash>(Key::Slash(id))?.map(|row| row.created_ms)).unwrap_or_default())
 }
 
 fn preserve(job: &Job<'_>, history: &History<'_>, channel: ChannelId, evidence: Evidence) -> Result<()> {
