@@ -180,5 +180,8 @@ const fn explain(reason: MergeReason) -> &'static str {
         MergeReason::Unreadable => "damaged log records, states or lists",
         MergeReason::HoldsMissing => "legal holds that only the source has: place them again",
         MergeReason::ErasuresMissing => "erasures that only the source has: order them again",
+        MergeReason::PoliciesMissing => {
+            "retention policies that keep messages longer in the source: set them again, or messages may expire"
+        }
     }
 }

@@ -49,7 +49,10 @@ Two more keys read backups that were deleted or overwritten in a versioned S3
 bucket. Nothing can be written or pruned with either.
 
   include_deleted = true         # also read deleted files
-  as_of = \"2026-11-21 14:05\"     # read the bucket as it was at this time";
+  as_of = \"2026-11-21 14:05\"     # read the bucket as it was at this time
+
+Later erasures, expiry and holds still apply with as_of, unless you add
+ignore_later_retention = true.";
 
 /// Where a repository is.
 #[derive(Clone, Debug, Default, Args)]
@@ -167,6 +170,8 @@ enum Described {
         as_of: Option<String>,
         #[serde(default)]
         include_deleted: bool,
+        #[serde(default)]
+        ignore_later_retention: bool,
     },
     Webdav {
         url: String,
@@ -211,10 +216,14 @@ fn read(file: &Path, env: impl Fn(&str) -> Option<String>) -> Result<(TargetSett
 }
 
 fn version_choice(described: &Described) -> Result<VersionChoice, String> {
-    let Described::S3 { as_of, include_deleted, .. } = described else { return Ok(VersionChoice::default()) };
+    let Described::S3 { as_of, include_deleted, ignore_later_retention, .. } = described else {
+        return Ok(VersionChoice::default());
+    };
     let as_of = as_of.as_deref().map(input::time::moment).transpose()?;
     let as_of_ms = as_of.map(|at| u64::try_from(at.as_millisecond()).unwrap_or(0));
-    Ok(VersionChoice { as_of_ms, include_deleted: *include_deleted })
+    // The retention lists are signed, and apply to a restore to any time.
+    let later_prefix = (as_of.is_some() && !ignore_later_retention).then_some("retention");
+    Ok(VersionChoice { as_of_ms, include_deleted: *include_deleted, later_prefix })
 }
 
 /// Where texts come from that need not stand in the description.

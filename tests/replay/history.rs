@@ -110,8 +110,11 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
         MergeMessages { channel: id, root: Some(at(4)), thread: 9, checked_seq: 5, messages: vec![message], changes };
     [
         ("merge_note", Step::Note(MergeNote { source: "/srv/old".into(), signer: "ab".into(), result })),
-        ("merge_people", Step::People(MergePeople { users })),
-        ("merge_conversation", Step::Conversation(MergeConversation { channel, managers: vec![7], members: vec![9] })),
+        ("merge_people", Step::People(MergePeople { users, erased: Vec::new() })),
+        (
+            "merge_conversation",
+            Step::Conversation(MergeConversation { channel, managers: vec![7], members: vec![9], periods: None }),
+        ),
         ("merge_messages", Step::Messages(batch)),
     ]
     .map(|(name, step)| (name, Command::from(step)))

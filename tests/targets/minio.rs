@@ -194,7 +194,7 @@ async fn versions_are_read_beyond_one_page_and_never_written() {
         target.put("README.txt", &mut &b"top"[..]).unwrap();
         let view = |choice| target.clone().versions(choice).unwrap();
         assert_eq!(view(VersionChoice::default()).list("log").unwrap(), target.list("log").unwrap());
-        let all = view(VersionChoice { as_of_ms: None, include_deleted: true });
+        let all = view(VersionChoice { include_deleted: true, ..VersionChoice::default() });
         assert_eq!(all.list("log").unwrap().len(), 506);
         assert_eq!(std::io::read_to_string(all.open("log/500").unwrap()).unwrap(), "log/500");
         assert_eq!(["README.txt", "log/506"].map(|path| all.size(path).unwrap()), [Some(3), None]);

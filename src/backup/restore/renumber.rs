@@ -217,6 +217,9 @@ impl Numbers {
                 let row = Arc::make_mut(row);
                 self.set([&mut row.channel, &mut row.user]);
             }
+            Value::ErasureProgress(row) => {
+                Arc::make_mut(row).identity.iter_mut().for_each(|identity| self.set_sorted(&mut identity.channels));
+            }
             Value::Hold(row) => {
                 let row = Arc::make_mut(row);
                 self.set_sorted(&mut row.channels);

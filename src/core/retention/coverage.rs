@@ -77,7 +77,8 @@ impl Coverage {
     }
 
     /// Whether a hold covers anything of a person here, at any time.
-    pub(crate) fn may_hold(&self, user: UserId) -> bool {
+    #[must_use]
+    pub fn may_hold(&self, user: UserId) -> bool {
         self.holds.iter().any(|(hold, is_whole)| *is_whole || hold.names(user.0))
     }
 

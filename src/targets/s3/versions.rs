@@ -20,6 +20,8 @@ pub struct VersionChoice {
     pub as_of_ms: Option<u64>,
     /// Ignores delete markers: a deleted file has its last content.
     pub include_deleted: bool,
+    /// Files whose paths begin with this are also read if they were first written after that time. They have their first content.
+    pub later_prefix: Option<&'static str>,
 }
 
 /// What a versioned bucket hides in a folder. Times are Unix milliseconds by the store's clock.
@@ -59,13 +61,27 @@ impl VersionChoice {
         };
         // Times may be whole seconds, and opendal lists markers apart from versions. In doubt the file is there.
         let rank = |version: &&Version| (version.is_current, version.file.stored_ms, !version.is_marker);
-        history.iter().rev().filter(counts).max_by_key(rank).filter(|version| !version.is_marker)
+        history
+            .iter()
+            .rev()
+            .filter(counts)
+            .max_by_key(rank)
+            .filter(|version| !version.is_marker)
+            .or_else(|| self.select_later(history))
+    }
+
+    fn select_later(self, history: &[Version]) -> Option<&Version> {
+        let (limit, prefix) = self.as_of_ms.zip(self.later_prefix)?;
+        let first =
+            history.iter().rev().filter(|version| !version.is_marker).min_by_key(|version| version.file.stored_ms);
+        first.filter(|first| first.file.stored_ms > limit && first.file.path.starts_with(prefix))
     }
 }
 
 impl HiddenFiles {
     fn count(histories: &Histories) -> Self {
-        let (now, undeleted) = (VersionChoice::default(), VersionChoice { as_of_ms: None, include_deleted: true });
+        let (now, undeleted) =
+            (VersionChoice::default(), VersionChoice { include_deleted: true, ..VersionChoice::default() });
         let visible = histories.values().filter_map(|history| now.select(history));
         let newest_ms = visible.clone().map(|version| version.file.stored_ms).max();
         let mut hidden = Self { visible: visible.count(), ..Self::default() };
@@ -181,7 +197,7 @@ mod tests {
     /// From `(content, time)`, the newest first; no content is a delete marker. Markers come last, as opendal lists them.
     fn history(entries: &[(&str, u64)]) -> Vec<Version> {
         let version = |(at, &(content, stored_ms)): (usize, &(&str, u64))| Version {
-            file: Stored { path: String::new(), size: 1, stored_ms },
+            file: Stored { path: "retention/1".to_owned(), size: 1, stored_ms },
             id: content.to_owned(),
             etag: content.to_owned(),
             is_marker: content.is_empty(),
@@ -196,11 +212,23 @@ mod tests {
     fn the_newest_version_up_to_the_time_is_read() {
         let versions = history(&[("", 40), ("d", 40), ("c", 30), ("", 30), ("", 20), ("b", 10), ("a", 10)]);
         let read = |as_of_ms, include_deleted| {
-            VersionChoice { as_of_ms, include_deleted }.select(&versions).map_or("-", |version| &version.id)
+            VersionChoice { as_of_ms, include_deleted, later_prefix: None }
+                .select(&versions)
+                .map_or("-", |version| &version.id)
         };
         let times = [Some(9), Some(10), Some(20), Some(30), Some(40), None];
         assert_eq!(times.map(|time| read(time, false)), ["-", "b", "-", "c", "-", "-"]);
         assert_eq!(times.map(|time| read(time, true)), ["-", "b", "b", "c", "d", "d"]);
+    }
+
+    #[test]
+    fn a_later_file_with_the_prefix_has_its_first_content() {
+        let versions = history(&[("", 40), ("b", 30), ("", 20), ("a", 10)]);
+        let read = |at_ms, prefix| {
+            let choice = VersionChoice { as_of_ms: Some(at_ms), include_deleted: false, later_prefix: Some(prefix) };
+            choice.select(&versions).map_or("-", |version| &version.id)
+        };
+        assert_eq!([read(9, "retention"), read(9, "log"), read(20, "retention")], ["a", "-", "-"]);
     }
 
     #[test]

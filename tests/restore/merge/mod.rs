@@ -1,5 +1,6 @@
 //! `holdfast merge`: lost messages come back whole and once, and what was removed on either side stays gone.
 
+mod identity;
 mod removals;
 mod replicated;
 mod sources;

@@ -108,3 +108,62 @@ async fn held_evidence_returns_to_e_discovery_or_the_source_must_be_kept() {
     assert_eq!(merge(&machine.server, &source).await["totals"]["evidence"], 0, "it is there once");
     machine.server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn copies_bring_back_no_removed_file_and_no_erased_person() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, member, channel) = (machine.owner.clone(), machine.member.clone(), machine.channel.clone());
+    let other = owner.channel("public", &[]).await;
+    owner.add_backup_target(&machine.path("backups")).await;
+    let removed = send_file(&member, &channel, "salaries.txt", b"salaries").await;
+    machine.snapshot().await;
+    let zoe = owner.invite("member", &[&channel]).await;
+    zoe.say(&channel, "zqdiagnosis").await;
+    send_file(&zoe, &channel, "zqscan.txt", b"the scan").await;
+    let sources = [1, 2, 3].map(|seq| json!({"channel_id": channel, "seq": seq}));
+    let transcript = json!({"client_id": client_id(), "sources": sources});
+    owner.api.post(&format!("/channels/{other}/transcripts"), transcript).await.expect(201);
+    let backup = newest_backup(&owner).await;
+    erase(&owner, &zoe.id, true).await;
+    newest_backup(&owner).await;
+    machine.roll_back().await;
+
+    let file = removed["files"][0]["id"].as_str().unwrap();
+    machine.server.command(&["files", "remove", "--yes", file]).run().await.expect(0);
+    let report = preview_and_merge(&machine.server, &["--target", "disk", "--backup", &backup]).await;
+    assert_eq!([&left_out(&report)["file_skipped"], &left_out(&report)["erased"]], [1, 2]);
+    let merged = &owner.history(&other).await[0];
+    assert!(merged["files"].is_null() && !merged.to_string().contains("zq"), "{merged}");
+    machine.server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn longer_periods_and_the_held_name_of_an_erased_person_return_or_are_reported() {
+    let (mut machine, counsel) = (Machine::new(Options::plain()).await, Counsel::new().await);
+    let (owner, channel) = (machine.owner.clone(), machine.channel.clone());
+    owner.api.post("/admin/holds", json!({"name": "Case", "channel_ids": [channel]})).await.expect(201);
+    let shared = owner.channel("public", &[]).await;
+    machine.snapshot().await;
+    let zoe = owner.invite("member", &[&channel]).await;
+    zoe.say(&channel, "sell now").await;
+    erase(&owner, &zoe.id, false).await;
+    let trading = owner.channel("public", &[]).await;
+    let order = owner.say(&trading, "zqorder").await;
+    let preserve = async |server: &Server, target: &str| {
+        server.command(&["retention", "set", target, "--preserve-for", "3650"]).run().await.expect(0);
+    };
+    preserve(&machine.server, &trading).await;
+    preserve(&machine.server, &shared).await;
+    let lost = machine.roll_back().await;
+
+    let source = ["--data-dir", text(&lost)];
+    let report = preview_and_merge(&machine.server, &source).await;
+    assert_eq!((&left_out(&report)["policies_missing"], &report["keep_source"]), (&json!(1), &json!(true)));
+    preserve(&machine.server, &shared).await;
+    assert_eq!(merge(&machine.server, &source).await["keep_source"], false);
+    owner.change(&order, None).await;
+    let export = counsel.obtain(&machine.server, &owner, &["--channel", &channel, "--channel", &trading]).await;
+    assert_eq!([zoe.username.as_str(), "zqorder"].map(|word| export.contains(word)), [true; 2]);
+    assert_ne!(owner.api.get(&format!("/users/{}", zoe.id)).await.expect(200)["username"], zoe.username);
+    machine.server.stop().await;
+}

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use holdfast_core::chat::history::merge::commands::{MergedChange, MergedMessage, MessageRef};
-use holdfast_core::chat::history::merge::counterpart;
+use holdfast_core::chat::history::merge::{counterpart, redact};
 use holdfast_core::chat::parts::MessageContent;
 use holdfast_core::chat::{extras, marks, reactions, restores};
 use holdfast_core::command::RestoredContent;
@@ -98,6 +98,8 @@ pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, lost: &Arc<
     let Comparison { job, mut evidence, mut people, mut counts, .. } = work;
     evidence.offer_preserved((job, history), &mut counts)?;
     people.extend(evidence.rows.iter().map(|row| row.author));
+    evidence.offer_names((job, history), &people, &mut counts)?;
+    people.extend(evidence.identities.iter().map(|(user, _)| *user));
     Ok(Difference { lost: lost.clone(), target, channel, threads, evidence, people, counts })
 }
 
@@ -263,12 +265,18 @@ impl Comparison<'_, '_> {
             return Ok(Some(MergeReason::Expired));
         }
         let source = self.history.state;
-        let mut forwarded = extras::of_message(source, place)?.and_then(|beside| beside.forwarded);
-        // The erasure job removes single entries of a transcript.
+        let beside = extras::of_message(source, place)?.unwrap_or_default();
+        let (mut forwarded, mut authors) = (beside.forwarded, vec![row.sender]);
+        // An assistant's answer goes with the messages that it was made from.
+        for used in beside.automatic.iter().flat_map(|answer| &answer.sources) {
+            let used_row = source.row::<Message>(Key::Message(ChannelId(used.stream), used.seq))?;
+            authors.extend(used_row.filter(|row| row.id == used.id).map(|row| row.sender));
+        }
+        // A transcript only loses single entries.
         if forwarded.is_some() && source.get(&Key::Transcript(place.0, place.1))?.is_some() {
             forwarded = None;
         }
-        for author in forwarded.map(|from| from.sender).into_iter().chain([row.sender]) {
+        for author in forwarded.map(|from| from.sender).into_iter().chain(authors) {
             if self.history.erasure(self.live, author)? == Some(true) {
                 return Ok(Some(MergeReason::Erased));
             }
@@ -294,7 +302,8 @@ impl Comparison<'_, '_> {
             None => read_whole((self.job, self.history), (place, row), &mut self.counts)?,
         };
         let files = self.history.state.row::<rows::Files>(Key::Files(place.0, seq))?.unwrap_or_default();
-        if files.files.iter().any(|file| self.history.is_removed(file, row)) {
+        let is_redacted = whole.as_ref().is_ok_and(|message| message.row.body != row.body);
+        if is_redacted || files.files.iter().any(|file| self.history.is_removed(file, row)) {
             let lost = ((place, row), None, Removal::Edited);
             self.evidence.offer_message((self.job, self.history), lost, &mut self.counts)?;
         }
@@ -364,8 +373,11 @@ pub(super) fn read_whole(
     (place, row): (Place, &Message),
     counts: &mut MergeCounts,
 ) -> Result<std::result::Result<MergedMessage, MergeReason>> {
-    let mut content = restores::content_of(history.state, place, row.id)?;
-    let mut skipped = 0;
+    let (live, content) = (job.live.projection(), restores::content_of(history.state, place, row.id)?);
+    let addition = history.state.row::<rows::Addition>(Key::Addition(place.0, place.1))?.map(Arc::unwrap_or_clone);
+    let mut message = MergedMessage { row: row.clone(), content, addition, quote: None, copy_of: None };
+    redact(&mut message, (history.state, live), |user| history.erasure(live, user))?;
+    let (content, mut skipped) = (&mut message.content, 0);
     for file in std::mem::take(&mut content.files) {
         let is_removed = history.is_removed(&file, row);
         match !is_removed && history.fetch(job, &file)? {
@@ -382,9 +394,7 @@ pub(super) fn read_whole(
     for entry in content.transcript.iter_mut().flat_map(|transcript| &mut transcript.entries) {
         entry.files.retain(|file| content.files.contains(file));
     }
-    remove_erased_reactions((history, job.live.projection()), &mut content)?;
-    let addition = history.state.row::<rows::Addition>(Key::Addition(place.0, place.1))?.map(Arc::unwrap_or_clone);
-    let mut message = MergedMessage { row: row.clone(), content, addition, quote: None, copy_of: None };
+    remove_erased_reactions((history, live), content)?;
     if message.encoded_len() > limits::RESTORE_MESSAGES_BYTES_MAX {
         message.content.versions.clear();
         if message.encoded_len() > limits::RESTORE_MESSAGES_BYTES_MAX {

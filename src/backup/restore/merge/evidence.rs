@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
+use holdfast_core::erasure::{self, progress::FormerIdentity};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::retention::commands::PolicyChange;
 use holdfast_core::retention::coverage::Coverage;
 use holdfast_core::retention::row::{Preserved, Removal};
-use holdfast_core::retention::{evidence_in, holds, is_preserved, scan};
+use holdfast_core::retention::{evidence_in, holds, is_preserved, policy, scan};
 use holdfast_core::rows::{Channel, Message, Reference};
 use holdfast_core::view::{Changes, View};
 
@@ -29,6 +31,8 @@ pub(super) struct Evidence {
     /// Held people who were in the conversation only in the source. That keeps it covered.
     pub(super) held_members: Vec<u64>,
     pub(super) rows: Vec<Preserved>,
+    /// The names of erased people, by their IDs.
+    pub(super) identities: Vec<(u64, FormerIdentity)>,
 }
 
 fn has_been_member(view: &dyn View, channel: ChannelId, user: UserId) -> Result<bool> {
@@ -46,6 +50,8 @@ impl Evidence {
         let mut merged = Changes::new(live);
         if existing.is_none() {
             merged.put(Key::Channel(target), row.clone())?;
+            let periods = history.policies.of_lost((history.state, live), row)?;
+            merged.put(Key::Policy(target.0), policy::immediate(&PolicyChange { target: target.0, periods }, 0))?;
         }
         let held: BTreeSet<u64> = holds::active(live)?.iter().flat_map(|(_, hold)| hold.users.clone()).collect();
         let mut held_members = Vec::new();
@@ -56,7 +62,7 @@ impl Evidence {
             }
         }
         let (there, here) = (Coverage::of(history.state, lost, now_ms())?, Coverage::of(&merged, target, now_ms())?);
-        Ok(Self { lost, target, there, here, held_members, rows: Vec::new() })
+        Ok(Self { lost, target, there, here, held_members, rows: Vec::new(), identities: Vec::new() })
     }
 
     /// Offers all that the source has preserved.
@@ -65,6 +71,33 @@ impl Evidence {
         for found in scan::by_id::<Preserved>(sides.1.state, |slot| Key::Preserved(lost, slot)) {
             let is_covered = self.offer(sides, Arc::unwrap_or_clone(found?.1), counts)?;
             counts.leave_out(MergeReason::EvidenceReleased, (!is_covered).into());
+        }
+        Ok(())
+    }
+
+    /// Offers the names of the erased people who were in the conversation, or are among `people`.
+    pub(super) fn offer_names(
+        &mut self,
+        (job, history): Sides<'_>,
+        people: &BTreeSet<u64>,
+        counts: &mut MergeCounts,
+    ) -> Result<()> {
+        let is_preserving = |coverage: &Coverage| coverage.preserved_until_ms(&Preserved::default()) > 0;
+        for (id, identity) in &history.identities {
+            if !identity.channels.contains(&self.lost.0) && !people.contains(id) {
+                continue;
+            }
+            let (user, live) = (UserId(*id), job.live.projection());
+            let kept = erasure::progress_of(live, user)?.identity;
+            if kept.is_some_and(|kept| kept.channels.contains(&self.target.0)) {
+                continue;
+            }
+            if self.here.may_hold(user) || is_preserving(&self.here) {
+                counts.evidence += 1;
+                self.identities.push((*id, FormerIdentity { channels: vec![self.target.0], ..identity.clone() }));
+            } else if history.holds_missing > 0 && self.there.may_hold(user) || is_preserving(&self.there) {
+                counts.leave_out(MergeReason::EvidenceUncovered, 1);
+            }
         }
         Ok(())
     }

@@ -7,15 +7,16 @@ use std::path::{Path, PathBuf};
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
 use holdfast_core::chat::contents::Content;
-use holdfast_core::erasure;
+use holdfast_core::erasure::{self, progress::FormerIdentity};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::manifest::Manifest;
 use holdfast_core::retention::row::{Floor, Hold};
 use holdfast_core::retention::{holds, scan};
 use holdfast_core::rows::{self, Value};
-use holdfast_core::view::{View, ViewExt as _};
+use holdfast_core::view::{View, ViewError, ViewExt as _};
 
+use super::policies::Policies;
 use super::{Job, Result};
 use crate::crypt::Identity;
 use crate::repository::Place;
@@ -36,6 +37,9 @@ pub(super) struct History<'a> {
     /// The erased people, and whether their messages were erased too.
     erased: HashMap<u64, bool>,
     floors: HashMap<ChannelId, Vec<Floor>>,
+    pub(super) policies: Policies,
+    /// The erased people whom the source can name and the server cannot, or only for e-discovery.
+    pub(super) identities: Vec<(u64, FormerIdentity)>,
     /// The IDs of messages that an unplaced record may have deleted.
     pub(super) maybe_deleted: HashSet<u64>,
     pub(super) holds_missing: u64,
@@ -58,16 +62,18 @@ impl<'a> History<'a> {
             let key = Key::decode(&entry.key)?;
             let value = Value::decode(&key, &entry.value).ok()?;
             // A list of the running server has that server's IDs.
-            let is_own = |here: Value| here == value || matches!(key, Key::Floor(_));
+            let is_own = |here: Value| here == value || matches!(key, Key::Floor(_) | Key::Policy(_));
             let key = live.get(&key).map(|here| if here.is_some_and(is_own) { key } else { state.key(key) });
             Some(key.map(|key| (key, value)))
         });
-        let kinds = [Key::Erased(UserId(0)), Key::Floor(ChannelId(0))];
+        let kinds = [Key::Erased(UserId(0)), Key::Floor(ChannelId(0)), Key::Policy(0)];
+        let mut policies = Policies::default();
         let (mut erased, mut floors) = (HashMap::<u64, bool>::new(), HashMap::<ChannelId, Vec<Floor>>::new());
         for found in kinds.into_iter().flat_map(|kind| scan::values(state, scan::kind_of(kind))).chain(listed) {
             match found? {
                 (Key::Erased(user), Value::Erased(order)) => *erased.entry(user.0).or_default() |= order.messages,
                 (Key::Floor(channel), Value::Floor(floor)) => floors.entry(channel).or_default().push((*floor).clone()),
+                (Key::Policy(target), Value::Policy(policy)) => policies.add(target, policy),
                 _ => {}
             }
         }
@@ -84,12 +90,14 @@ impl<'a> History<'a> {
             erasures_missing += u64::from(exists && here.is_none_or(|here| *messages && !here.messages));
         }
         let (maybe_deleted, readable) = (HashSet::new(), RefCell::default());
-        let removed_files = removed_files(state, live)?;
+        let (removed_files, identities) = (removed_files(state, live)?, identities(state, live, &erased)?);
         Ok(Self {
             state,
             contents,
             erased,
             floors,
+            policies,
+            identities,
             maybe_deleted,
             holds_missing,
             erasures_missing,
@@ -105,7 +113,7 @@ impl<'a> History<'a> {
     }
 
     /// If either side has erased a person: whether with their messages.
-    pub(super) fn erasure(&self, live: &dyn View, user: u64) -> Result<Option<bool>> {
+    pub(super) fn erasure(&self, live: &dyn View, user: u64) -> std::result::Result<Option<bool>, ViewError> {
         Ok(self.erased.get(&user).copied().max(erasure::of(live, UserId(user))?.map(|order| order.messages)))
     }
 
@@ -139,6 +147,27 @@ impl<'a> History<'a> {
         self.readable.borrow_mut().insert(content, is_read || is_elsewhere);
         Ok(is_read || is_elsewhere)
     }
+}
+
+fn identities(source: &dyn View, live: &dyn View, erased: &HashMap<u64, bool>) -> Result<Vec<(u64, FormerIdentity)>> {
+    let mut found = Vec::new();
+    let has_name = |row: &rows::User| row.username != erasure::username(UserId(row.id));
+    for account in scan::by_id::<rows::User>(source, |id| Key::User(UserId(id))) {
+        let user = UserId(account?.0);
+        if !erased.contains_key(&user.0) && !erasure::is_erased(live, user)?
+            || live.row::<rows::User>(Key::User(user))?.is_some_and(|row| has_name(&row))
+        {
+            continue;
+        }
+        let Some(row) = erasure::identified(source, user)?.filter(|row| has_name(row)) else { continue };
+        let mut channels = erasure::progress_of(source, user)?.identity.unwrap_or_default().channels;
+        for membership in scan::by_id::<rows::Membership>(source, |channel| Key::Membership(user, ChannelId(channel))) {
+            channels.push(membership?.0);
+        }
+        let (username, display_name) = (row.username.clone(), row.display_name.clone());
+        found.push((user.0, FormerIdentity { username, display_name, channels }));
+    }
+    Ok(found)
 }
 
 /// Only the audit log records which files were removed.

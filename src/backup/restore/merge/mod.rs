@@ -6,6 +6,7 @@ mod compare;
 mod directory;
 mod evidence;
 mod history;
+mod policies;
 mod replay;
 mod report;
 mod write;
@@ -170,6 +171,8 @@ impl Job<'_> {
         let totals = &mut self.report.totals;
         totals.leave_out(MergeReason::HoldsMissing, history.holds_missing);
         totals.leave_out(MergeReason::ErasuresMissing, history.erasures_missing);
+        let policies_missing = history.policies.count_missing(history.state, self.live.projection())?;
+        totals.leave_out(MergeReason::PoliciesMissing, policies_missing);
         let channels = scan::by_id::<rows::Channel>(history.state, |id| Key::Channel(ChannelId(id)));
         let channels = channels.collect::<std::result::Result<Vec<_>, _>>()?;
         for (done, (_, lost)) in (0..).zip(&channels) {

@@ -57,6 +57,8 @@ pub(super) struct Replay {
     threads: HashMap<u64, u64>,
     /// The sender and ID of each message since, by the channel or thread that its record names.
     sent: HashMap<ChannelId, Vec<(u64, u64)>>,
+    /// The IDs of unplaced records that name something else in the state, and of the records that depend on them.
+    taken: HashSet<u64>,
     pub(super) maybe_deleted: HashSet<u64>,
     pub(super) unplaced: u64,
     pub(super) unreadable: u64,
@@ -65,8 +67,8 @@ pub(super) struct Replay {
 impl Replay {
     /// The records follow this state.
     pub(super) fn exact(state: Projection) -> Self {
-        let (machine, threads, sent, maybe_deleted) = Default::default();
-        Self { state, machine, heads: None, threads, sent, maybe_deleted, unplaced: 0, unreadable: 0 }
+        let (machine, threads, sent, taken, maybe_deleted) = Default::default();
+        Self { state, machine, heads: None, threads, sent, taken, maybe_deleted, unplaced: 0, unreadable: 0 }
     }
 
     /// The state is of another history.
@@ -143,10 +145,18 @@ impl Replay {
     /// A record without its ties to unknown messages; `None` if it is not to be applied.
     fn usable(&mut self, entry: &Entry, (user, command): (u64, &Command)) -> Result<Option<Entry>> {
         let id = ChannelId(entry.id());
-        for created in [Key::Channel(id), Key::Thread(id), Key::ChannelAlias(id), Key::User(UserId(id.0))] {
-            if self.state.get(&created)?.is_some() {
-                return Ok(None);
+        let mut named = command.facts().channel.map(|channel| channel.0).into_iter().chain([user]);
+        let has_created = self.has_created(entry, command)?;
+        if has_created == Some(false) || named.any(|id| self.taken.contains(&id)) {
+            self.taken.insert(id.0);
+            self.unplaced += 1;
+            if let Command::DeleteMessage(delete) = command {
+                self.doubt(ChannelId(delete.channel), user)?;
             }
+            return Ok(None);
+        }
+        if has_created.is_some() {
+            return Ok(None);
         }
         let Some(heads) = &self.heads else { return Ok(None) };
         let usable = Gap::new(heads).usable(entry)?;
@@ -157,6 +167,27 @@ impl Replay {
         }
         self.unplaced += u64::from(usable.is_none());
         Ok(usable.map(|entry| self.redirected(entry)))
+    }
+
+    /// If the state has a conversation or an account with a record's ID: whether it is from that record, and not from another history's.
+    fn has_created(&self, entry: &Entry, command: &Command) -> Result<Option<bool>> {
+        let id = ChannelId(entry.id());
+        let dated_ms = Envelope::read_dated(&entry.payload).ok().and_then(|(_, dated)| dated.at_ms);
+        let is_own = |created_ms| created_ms == entry.unix_ms() || Some(created_ms) == dated_ms || is_history(command);
+        for key in [Key::Channel(id), Key::Thread(id), Key::ChannelAlias(id), Key::User(UserId(id.0))] {
+            match self.state.get(&key)? {
+                Some(Value::Channel(row)) => return Ok(Some(is_own(row.created_ms))),
+                Some(Value::User(row)) => return Ok(Some(is_own(row.created_ms))),
+                Some(_) => {
+                    return Ok(Some(matches!(
+                        command,
+                        Command::OpenThread(_) | Command::OpenDirect(_) | Command::OpenGroup(_)
+                    )));
+                }
+                None => {}
+            }
+        }
+        Ok(None)
     }
 
     /// A reply in a thread that could not be opened goes to the channel.

@@ -51,6 +51,8 @@ pub enum MergeReason {
     HoldsMissing,
     /// Erasures that were ordered only in the source.
     ErasuresMissing,
+    /// Retention policies of the source that keep messages longer than this server's.
+    PoliciesMissing,
 }
 
 impl MergeReason {
@@ -65,6 +67,7 @@ impl MergeReason {
                 | Self::MaybeDeleted
                 | Self::RecordsUnplaced
                 | Self::Unreadable
+                | Self::PoliciesMissing
         )
     }
 }

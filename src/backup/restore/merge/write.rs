@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_core::access::is_open;
 use holdfast_core::chat::history::commands::{Action, MarkHistoryRead};
 use holdfast_core::chat::history::merge::commands::{
-    MergeConversation, MergeMessages, MergePeople, MergedMessage, MessageRef, Step,
+    MergeConversation, MergeMessages, MergePeople, MergedErasure, MergedMessage, MessageRef, Step,
 };
 use holdfast_core::chat::history::merge::{counterpart, is_merged};
 use holdfast_core::chat::{copies, senders};
@@ -36,12 +36,13 @@ fn changed_meanwhile() -> RestoreError {
 
 pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, difference: Difference) -> Result<()> {
     let Difference { lost, target, channel, threads, evidence, mut people, .. } = difference;
-    if channel.is_empty() && threads.is_empty() && evidence.rows.is_empty() {
+    if channel.is_empty() && threads.is_empty() && evidence.rows.is_empty() && evidence.identities.is_empty() {
         return Ok(());
     }
     let live = job.live.projection();
     let mut new = MergeConversation { channel: (*lost).clone(), ..MergeConversation::default() };
     if target.is_none() {
+        new.periods = history.policies.of_lost((history.state, live), &lost)?;
         for (user, role) in members(history, live, &lost)? {
             // Anybody can join an open channel again.
             if !is_open(lost.kind()) || people.contains(&user) || live.get(&Key::User(UserId(user)))?.is_some() {
@@ -108,7 +109,17 @@ fn create_accounts(job: &mut Job<'_>, history: &History<'_>, people: impl IntoIt
         users.push(user);
     }
     let mut batches = users.chunks(limits::RESTORE_MESSAGES_MAX);
-    batches.try_for_each(|users| job.log(Step::People(MergePeople { users: users.to_vec() }), &[]))
+    batches.try_for_each(|users| {
+        let mut erased = Vec::new();
+        for user in users.iter().map(|user| user.id) {
+            erased.extend(history.erasure(live, user)?.map(|messages| MergedErasure {
+                user,
+                messages,
+                identity: None,
+            }));
+        }
+        job.log(Step::People(MergePeople { users: users.to_vec(), erased }), &[])
+    })
 }
 
 /// By this time, a later merge recognises the account that stands for a webhook or slash command.
@@ -137,7 +148,13 @@ fn preserve(job: &Job<'_>, history: &History<'_>, channel: ChannelId, evidence: 
         }
         batch.rows.push(row);
     }
-    flush(&mut batch)
+    flush(&mut batch)?;
+    for (user, identity) in evidence.identities {
+        let messages = history.erasure(job.live.projection(), user)? == Some(true);
+        let erased = vec![MergedErasure { user, messages, identity: Some(identity) }];
+        job.log(Step::People(MergePeople { users: Vec::new(), erased }), &[])?;
+    }
+    Ok(())
 }
 
 /// The next command of a channel or thread.

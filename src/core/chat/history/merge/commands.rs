@@ -1,6 +1,8 @@
 //! The steps of a merge. They name messages by ID, so they mean the same in every history.
 
 use crate::command::RestoredContent;
+use crate::erasure::progress::FormerIdentity;
+use crate::retention::row::RetentionPeriods;
 use crate::rows::{Addition, Calls, Channel, Message, User};
 
 /// One step of a merge of lost history. Level 7.
@@ -65,6 +67,23 @@ pub struct MergePeople {
     /// Only their ID, names, language, role and creation time are used.
     #[prost(message, repeated, tag = "1")]
     pub users: Vec<User>,
+    /// The erased people among them, or among the accounts that exist.
+    #[prost(message, repeated, tag = "2")]
+    pub erased: Vec<MergedErasure>,
+}
+
+/// A person whom either history has erased. It changes only an account that has no name any more.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct MergedErasure {
+    /// The person.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// Their messages are erased too.
+    #[prost(bool, tag = "2")]
+    pub messages: bool,
+    /// Their names, if evidence needs them.
+    #[prost(message, optional, tag = "3")]
+    pub identity: Option<FormerIdentity>,
 }
 
 /// A conversation of the lost history.
@@ -79,6 +98,9 @@ pub struct MergeConversation {
     /// Its other members.
     #[prost(fixed64, repeated, tag = "3")]
     pub members: Vec<u64>,
+    /// Its own retention periods. They cannot be shorter than the default.
+    #[prost(message, optional, tag = "4")]
+    pub periods: Option<RetentionPeriods>,
 }
 
 /// A message of a channel or thread.

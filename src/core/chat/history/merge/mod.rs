@@ -1,11 +1,14 @@
 //! Merging messages from a lost history of this installation. `src/backup/restore/merge/DESIGN.md` has the design.
 //!
-//! - Everything keeps its ID, and an ID that exists is never added again.
+//! - Everything has the ID that its command gives it, and an ID that exists is never added again.
 //! - A merged account cannot sign in, and an existing conversation gets no members.
 //! - A merged message never produces a `message.created` event.
 
 pub mod commands;
+mod erased;
 mod messages;
+
+pub use erased::redact;
 
 use commands::{MergeConversation, MergeHistory, MergeNote, MergeResult, Step};
 use serde_json::json;
@@ -21,6 +24,8 @@ use crate::ids::{ChannelId, UserId};
 use crate::keys::{Key, name_hash};
 use crate::merge::free_name;
 use crate::refusal::RefusalCode;
+use crate::retention::commands::PolicyChange;
+use crate::retention::policy;
 use crate::rows::{self, MemberRole, Reference, Role};
 use crate::sites::{self, Read};
 use crate::view::View;
@@ -74,7 +79,10 @@ pub(super) fn run(ctx: &mut Context<'_>, command: &MergeHistory) -> Ruled<()> {
             Ok(())
         }
         _ if ctx.index == Context::UNLOGGED => Ok(()),
-        Step::People(people) => people.users.iter().try_for_each(|user| create_user(ctx, user)),
+        Step::People(people) => {
+            people.users.iter().try_for_each(|user| create_user(ctx, user))?;
+            people.erased.iter().try_for_each(|erasure| erased::merge(ctx, erasure))
+        }
         Step::Conversation(conversation) => create_conversation(ctx, conversation),
         Step::Messages(batch) => messages::merge(ctx, batch),
     }
@@ -120,7 +128,7 @@ fn create_user(ctx: &mut Context<'_>, lost: &rows::User) -> Ruled<()> {
 }
 
 fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ruled<()> {
-    let MergeConversation { channel: lost, managers, members } = command;
+    let MergeConversation { channel: lost, managers, members, periods } = command;
     let id = ChannelId(lost.id);
     if let Some(existing) = counterpart(&ctx.changes, lost)? {
         if existing != id {
@@ -138,6 +146,10 @@ fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ru
     }
     ctx.changes.put(Key::Channel(id), row.clone())?;
     ctx.changes.put(Key::ChannelHead(id), rows::ChannelHead::default())?;
+    if let Some(periods) = periods {
+        let periods = Some(periods.longest(policy::of_channel(&ctx.changes, id, ctx.now_ms)?));
+        ctx.changes.put(Key::Policy(id.0), policy::immediate(&PolicyChange { target: id.0, periods }, ctx.now_ms))?;
+    }
     for (users, role) in [(managers, MemberRole::Manager), (members, MemberRole::Member)] {
         users.iter().try_for_each(|user| join(ctx, &row, UserId(*user), role))?;
     }
