@@ -113,7 +113,12 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
         ("merge_people", Step::People(MergePeople { users, erased: Vec::new() })),
         (
             "merge_conversation",
-            Step::Conversation(MergeConversation { channel, managers: vec![7], members: vec![9], periods: None }),
+            Step::Conversation(MergeConversation {
+                channel,
+                managers: vec![7],
+                members: vec![9],
+                ..Default::default()
+            }),
         ),
         ("merge_messages", Step::Messages(batch)),
     ]

@@ -13,6 +13,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use holdfast_core::access::is_open;
+use holdfast_core::assistants::{cases, row::Case};
 use holdfast_core::ids::{ChannelId, ID_EPOCH_MS, UserId, WebhookId, first_id_at};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::scan;
@@ -138,6 +139,12 @@ impl Numbers {
             taken.insert(new);
             numbers.0.insert(*id, new);
         }
+        // The ID of a case is derived from its desk and its visitor.
+        for found in scan::by_id::<Case>(source, |id| Key::Case(ChannelId(id))) {
+            let (id, case) = found?;
+            let new = cases::channel_id(numbers.get(case.desk), UserId(numbers.get(case.visitor))).0;
+            numbers.0.extend((new != id).then_some((id, new)));
+        }
         Ok(numbers)
     }
 
@@ -219,6 +226,10 @@ impl Numbers {
             }
             Value::ErasureProgress(row) => {
                 Arc::make_mut(row).identity.iter_mut().for_each(|identity| self.set_sorted(&mut identity.channels));
+            }
+            Value::Case(row) => {
+                let row = Arc::make_mut(row);
+                self.set([&mut row.desk, &mut row.visitor, &mut row.assignee]);
             }
             Value::Hold(row) => {
                 let row = Arc::make_mut(row);

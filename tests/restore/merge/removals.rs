@@ -167,3 +167,44 @@ async fn longer_periods_and_the_held_name_of_an_erased_person_return_or_are_repo
     assert_ne!(owner.api.get(&format!("/users/{}", zoe.id)).await.expect(200)["username"], zoe.username);
     machine.server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_case_returns_to_its_desk_without_an_erased_name_and_a_ban_on_ai_stays() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, visitor) = (machine.owner.clone(), machine.member.clone());
+    let staff = owner.channel("private", &[]).await;
+    let desk = json!({
+        "username": "help", "display_name": "Help", "staff_channel_id": staff, "greeting": "Hello", "guests": true,
+        "enabled": true,
+    });
+    let desk = owner.api.post("/admin/desks", desk).await.expect(201)["id"].as_str().unwrap().to_owned();
+    machine.snapshot().await;
+    let opened = visitor.api.post(&format!("/desks/{desk}/case"), json!({})).await.json();
+    let case = opened["channel_id"].as_str().unwrap();
+    for (person, action) in [(&visitor, "hand_over"), (&owner, "take")] {
+        person.api.post(&format!("/cases/{case}/actions"), json!({"action": action})).await.expect(200);
+    }
+    let title = async || owner.api.get(&format!("/channels/{case}")).await.expect(200).to_string();
+    let name = owner.api.get(&format!("/users/{}", visitor.id)).await.expect(200)["display_name"].take();
+    let name = name.as_str().unwrap();
+    assert!(title().await.contains(name));
+    let private = owner.channel("private", &[]).await;
+    owner.api.put(&format!("/channels/{private}/ai"), json!({"allowed": false})).await;
+    owner.say(&private, "secret").await;
+    let lost = machine.roll_back().await;
+
+    erase(&owner, &visitor.id, false).await;
+    let report = preview_and_merge(&machine.server, &["--data-dir", text(&lost)]).await;
+    assert!(!title().await.contains(name) && !report.to_string().contains(name), "{report:#}");
+    assert_eq!(owner.api.get(&format!("/desks/{desk}/cases")).await.expect(200)["items"][0]["channel_id"], case);
+    assert_eq!(owner.api.get(&format!("/channels/{private}/ai")).await.expect(200)["allowed"], false);
+
+    // A directory whose log cannot be read is no success.
+    std::fs::remove_dir_all(lost.join("log")).unwrap();
+    assert_eq!(merge(&machine.server, &["--data-dir", text(&lost)]).await["keep_source"], true);
+    owner.add_backup_target(&machine.path("backups")).await;
+    newest_backup(&owner).await;
+    let refused = machine.server.command(&["merge", "--data-dir", text(&machine.path("backups"))]).run().await;
+    assert!(refused.stderr.contains("backup repository"), "{refused:?}");
+    machine.server.stop().await;
+}

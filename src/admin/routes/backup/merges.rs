@@ -210,6 +210,8 @@ fn source(app: &AdminState, caller: Caller, request: &MergeRequest) -> Result<Me
     }
     if is_source(&real) {
         Ok(MergeSource::Directory(real))
+    } else if real.join("manifests").is_dir() {
+        Err(not_found(&"this is a backup repository: merge one of its backups (--from DIR --backup NAME)"))
     } else {
         Err(not_found(&"it has no log, state or diverged tail"))
     }

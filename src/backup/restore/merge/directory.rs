@@ -1,5 +1,6 @@
 //! A quarantine or a data directory as the source of a merge. It is only read: a state is copied before it is opened.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
@@ -80,7 +81,13 @@ impl Parts {
 #[must_use]
 pub fn is_source(dir: &Path) -> bool {
     let Parts { nodes, tails } = Parts::of(dir);
-    !nodes.is_empty() || !tails.is_empty()
+    // A backup repository has snapshots too, but its log is not a node's.
+    !dir.join("manifests").is_dir() && (!nodes.is_empty() || !tails.is_empty())
+}
+
+/// Whether a log has no readable segment. Its last records are in no state or snapshot, so that must not pass for an empty log.
+fn is_unreadable(log: &Path) -> bool {
+    !matches!(oplog::cluster_of(log), Ok(Some(_))) && records(log, 1).next().is_none()
 }
 
 pub(super) fn merge(job: &mut Job<'_>, dir: &Path, scratch: &Path) -> Result<()> {
@@ -94,6 +101,13 @@ pub(super) fn merge(job: &mut Job<'_>, dir: &Path, scratch: &Path) -> Result<()>
     if headers.into_iter().any(|header| header.cluster != cluster) {
         return Err(other_installation());
     }
+    // A quarantine may have only a state, but a data directory always has a log.
+    let expected = ["tls", "blobs", "quarantine"].iter().any(|name| dir.join(name).is_dir()).then(|| dir.join("log"));
+    let has_files = |log: &Path| log.read_dir().is_ok_and(|mut files| files.next().is_some());
+    let mut logs: BTreeSet<&PathBuf> = own.nodes.iter().map(|node| &node.log).filter(|log| has_files(log)).collect();
+    logs.extend(&expected);
+    let unreadable = logs.into_iter().filter(|log| is_unreadable(log)).count();
+    job.report.totals.leave_out(MergeReason::Unreadable, unreadable as u64);
     // A quarantine leaves its files, and the records before a tail, in its data directory.
     let owner = dir.ancestors().find(|path| path.ends_with("quarantine")).and_then(Path::parent);
     let mut around = Parts::default();

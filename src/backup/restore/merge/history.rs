@@ -4,9 +4,12 @@ use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_core::assistants::cases;
 use holdfast_core::chat::contents::Content;
+use holdfast_core::chat::senders;
 use holdfast_core::erasure::{self, progress::FormerIdentity};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
@@ -115,6 +118,16 @@ impl<'a> History<'a> {
     /// If either side has erased a person: whether with their messages.
     pub(super) fn erasure(&self, live: &dyn View, user: u64) -> std::result::Result<Option<bool>, ViewError> {
         Ok(self.erased.get(&user).copied().max(erasure::of(live, UserId(user))?.map(|order| order.messages)))
+    }
+
+    /// A conversation without the name of an erased person: a help desk names each case after its visitor.
+    pub(super) fn anonymise(&self, live: &dyn View, lost: &Arc<rows::Channel>) -> Result<Arc<rows::Channel>> {
+        match cases::get(self.state, ChannelId(lost.id))? {
+            Some(case) if self.erasure(live, case.visitor)?.is_some() => {
+                Ok(Arc::new(rows::Channel { name: senders::name(self.state, UserId(case.desk))?, ..(**lost).clone() }))
+            }
+            _ => Ok(lost.clone()),
+        }
     }
 
     pub(super) fn floors(&self, channel: ChannelId) -> &[Floor] {

@@ -177,7 +177,7 @@ impl Job<'_> {
         let channels = channels.collect::<std::result::Result<Vec<_>, _>>()?;
         for (done, (_, lost)) in (0..).zip(&channels) {
             self.progress(Stage::Placing, done, channels.len() as u64)?;
-            let difference = compare::conversation(self, history, lost)?;
+            let difference = compare::conversation(self, history, &history.anonymise(self.live.projection(), lost)?)?;
             let described = report::describe(self, history.state, &difference)?;
             self.report.add(described);
             write::conversation(self, history, difference)?;

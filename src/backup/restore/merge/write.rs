@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_core::access::is_open;
+use holdfast_core::assistants::cases;
 use holdfast_core::chat::history::commands::{Action, MarkHistoryRead};
 use holdfast_core::chat::history::merge::commands::{
     MergeConversation, MergeMessages, MergePeople, MergedErasure, MergedMessage, MessageRef, Step,
@@ -43,6 +44,9 @@ pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, difference:
     let mut new = MergeConversation { channel: (*lost).clone(), ..MergeConversation::default() };
     if target.is_none() {
         new.periods = history.policies.of_lost((history.state, live), &lost)?;
+        new.closed_to_ai = history.state.get(&Key::ClosedToAi(ChannelId(lost.id)))?.is_some();
+        new.case = cases::get(history.state, ChannelId(lost.id))?;
+        people.extend(new.case.iter().flat_map(|case| [case.desk, case.visitor]));
         for (user, role) in members(history, live, &lost)? {
             // Anybody can join an open channel again.
             if !is_open(lost.kind()) || people.contains(&user) || live.get(&Key::User(UserId(user)))?.is_some() {

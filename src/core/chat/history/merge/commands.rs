@@ -1,5 +1,6 @@
 //! The steps of a merge. They name messages by ID, so they mean the same in every history.
 
+use crate::assistants::row::Case;
 use crate::command::RestoredContent;
 use crate::erasure::progress::FormerIdentity;
 use crate::retention::row::RetentionPeriods;
@@ -101,6 +102,12 @@ pub struct MergeConversation {
     /// Its own retention periods. They cannot be shorter than the default.
     #[prost(message, optional, tag = "4")]
     pub periods: Option<RetentionPeriods>,
+    /// Assistants may not read it.
+    #[prost(bool, tag = "5")]
+    pub closed_to_ai: bool,
+    /// The help desk case that it is. Its name then follows from the accounts of this history.
+    #[prost(message, optional, tag = "6")]
+    pub case: Option<Case>,
 }
 
 /// A message of a channel or thread.

@@ -16,8 +16,9 @@ use serde_json::json;
 use super::commands::{Action, ImportHistory};
 use super::conversations::{find_conversation, join, unique_key};
 use crate::access::is_open;
+use crate::assistants::{accounts, cases};
 use crate::audit::Act;
-use crate::chat::{Context, Ruled, pictures};
+use crate::chat::{Context, Ruled, pictures, senders};
 use crate::command::Command;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
@@ -128,7 +129,7 @@ fn create_user(ctx: &mut Context<'_>, lost: &rows::User) -> Ruled<()> {
 }
 
 fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ruled<()> {
-    let MergeConversation { channel: lost, managers, members, periods } = command;
+    let MergeConversation { channel: lost, managers, members, periods, closed_to_ai, case } = command;
     let id = ChannelId(lost.id);
     if let Some(existing) = counterpart(&ctx.changes, lost)? {
         if existing != id {
@@ -140,6 +141,19 @@ fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ru
     let name_key = |name: &str| Key::ChannelName(name_hash(name));
     if is_open(row.kind()) && ctx.changes.get(&name_key(&row.name))?.is_some() {
         row.name = free_name(&ctx.changes, (&format!("{} ", row.name), limits::CHANNEL_NAME_CHARS_MAX), name_key)?;
+    }
+    if let Some(case) = case {
+        // An erasure renames only the cases of the desks that exist.
+        if id == cases::channel_id(case.desk, UserId(case.visitor)) && accounts::get(&ctx.changes, case.desk)?.is_some()
+        {
+            row.name = cases::channel_name(&ctx.changes, case.desk, UserId(case.visitor))?;
+            cases::store(ctx, id, *case)?;
+        } else {
+            row.name = senders::name(&ctx.changes, UserId(case.desk))?;
+        }
+    }
+    if *closed_to_ai {
+        ctx.changes.put(Key::ClosedToAi(id), Reference { id: id.0 })?;
     }
     if let Some(key) = unique_key(&row) {
         ctx.changes.put(key, Reference { id: id.0 })?;
