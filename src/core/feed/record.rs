@@ -77,6 +77,22 @@ fn keep_purged(
     Ok(items)
 }
 
+/// The messages that a merge has added are silent everywhere else, but an archive may never have received them.
+fn merged_messages(view: &dyn View, command: &Command, events: &[Event]) -> Result<Vec<Event>, ViewError> {
+    let mut created = Vec::new();
+    if crate::chat::history::merge::step_of(command).is_none() {
+        return Ok(created);
+    }
+    for event in events {
+        if let Event::MessageImported { stream, seq, .. } = *event
+            && let Some(row) = view.row::<rows::Message>(Key::Message(stream, seq))?.filter(|row| row.deleted_ms == 0)
+        {
+            created.push(Event::MessageCreated { message: crate::chat::files::message(view, (stream, seq), &row)? });
+        }
+    }
+    Ok(created)
+}
+
 /// `before` is the state without the entry.
 pub(crate) fn record(
     ctx: &mut Context<'_>,
@@ -89,7 +105,8 @@ pub(crate) fn record(
     };
     let (mut items, changes) = (Vec::with_capacity(ctx.events.len()), &mut ctx.changes);
     let has_updates = ctx.events.iter().any(|event| matches!(event, Event::MessageUpdated { .. }));
-    for (event, channel) in ctx.events.iter().filter_map(|event| Some((event, channel_of(event)?))) {
+    let merged = merged_messages(changes, command, &ctx.events)?;
+    for (event, channel) in merged.iter().chain(&ctx.events).filter_map(|event| Some((event, channel_of(event)?))) {
         let id = ChannelId(channel);
         let private = is_private(changes, channel)?;
         let mut item = Item { channel, seq: 0, stored: true, private };

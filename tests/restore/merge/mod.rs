@@ -184,8 +184,12 @@ async fn merged_messages_keep_their_ties_and_notify_nobody() {
     owner.api.patch("/settings/addresses", 1, json!({"allowed": [receiver.allowed()]})).await.expect(200);
     let webhook = json!({"name": "CI", "url": receiver.url(), "channel_ids": [channel], "hears": ["messages"]});
     receiver.trust(&owner.api.post("/outgoing", webhook).await.expect(201)["secret"]);
+    machine.server.command(&["feed", "on"]).run().await.expect(0);
     let report = preview_and_merge(&machine.server, &["--data-dir", text(&lost)]).await;
     assert_eq!([&report["totals"]["messages"], &report["totals"]["edits"]], [3, 1]);
+    let token = owner.api.post("/admin/feed/token", json!({})).await.expect(200)["token"].take();
+    let feed = owner.api.with_token(token.as_str().unwrap()).get("/admin/feed").await.text();
+    assert!([" look", "quoting", "lost reply"].iter().all(|body| feed.contains(body)), "{feed}");
     assert_eq!(texts(&member, &channel).await, ["typo", "sent to both", &mention, "quoting"]);
     assert_eq!(member.history(&channel).await[3]["quote"]["body"], mention);
     assert_eq!(texts(&member, &thread).await, ["new reply", "lost reply"]);

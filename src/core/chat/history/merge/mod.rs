@@ -2,7 +2,7 @@
 //!
 //! - Everything has the ID that its command gives it, and an ID that exists is never added again.
 //! - A merged account cannot sign in, and an existing conversation gets no members.
-//! - A merged message never produces a `message.created` event.
+//! - A merged message produces a `message.created` event only in the change feed.
 
 pub mod commands;
 mod erased;
