@@ -5,7 +5,9 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_backup::manifest::backup_name;
 use holdfast_backup::repository::Repository;
+use holdfast_backup::restore::Moment;
 use holdfast_backup::target::{self, HiddenFiles, Target, TargetError, TargetSettings, VersionChoice};
 use holdfast_base::input;
 use holdfast_core::rows::{DirectoryPlace, S3Place, Secret, SftpPlace, WebdavPlace};
@@ -73,7 +75,12 @@ impl Place {
 
     /// Opens it. Called within a tokio runtime.
     pub(super) fn open(&self) -> Result<Target, CliError> {
-        let (settings, choice) = match (&self.from, &self.target_file) {
+        self.open_for(&Moment::Latest)
+    }
+
+    /// The same, with the object versions that a restore of this moment needs.
+    pub(super) fn open_for(&self, moment: &Moment) -> Result<Target, CliError> {
+        let (settings, mut choice) = match (&self.from, &self.target_file) {
             (Some(dir), _) => {
                 let path = std::path::absolute(dir).map_err(CliError::failed)?;
                 return Target::directory(&path).map_err(|error| failed(&error));
@@ -91,6 +98,19 @@ impl Place {
         // Left in the file by mistake, it would hide every later backup.
         if let Some(at_ms) = choice.as_of_ms {
             complain(&format!("Reading the bucket as it was at {}, as the target file says.", time(at_ms)));
+        } else if let Ok(Some(HiddenFiles { emptied_after_ms: Some(at_ms), .. })) = target.hidden_files("manifests") {
+            // The backups after a deletion encrypt the same files again, under the same names.
+            let is_earlier = match moment {
+                Moment::Time(wanted_ms) => *wanted_ms <= at_ms,
+                Moment::Backup(name) => *name <= backup_name(at_ms, u64::MAX),
+                Moment::Latest | Moment::Index(_) => false,
+            };
+            if is_earlier {
+                choice.as_of_ms = Some(at_ms);
+                complain(&format!("Reading the bucket as it was at {}, before its backups were deleted.", time(at_ms)));
+            } else {
+                complain(&format!("Warning: {}", emptied_advice(at_ms)));
+            }
         }
         target.versions(choice).map_err(|error| failed(&error))
     }
@@ -111,6 +131,7 @@ fn report_hidden_backups(target: &Target) -> Result<(), CliError> {
     let looks_empty = || Repository::new(target.clone(), true).names().is_ok_and(|names| names.is_empty());
     let advice = match target.hidden_files("manifests") {
         Ok(Some(hidden)) if hidden.deleted + hidden.overwritten > 0 => hidden_advice(&hidden),
+        Ok(Some(HiddenFiles { emptied_after_ms: Some(at_ms), .. })) => emptied_advice(at_ms),
         Err(TargetError::Denied { .. }) if looks_empty() => {
             "if the bucket is versioned, deleted backups may still be there, but this key may not list versions. Use a \
              key with s3:ListBucketVersions and s3:GetObjectVersion, and add `include_deleted = true` to the target file"
@@ -124,6 +145,14 @@ fn report_hidden_backups(target: &Target) -> Result<(), CliError> {
     }
     complain(&format!("Warning: {advice}"));
     Ok(())
+}
+
+fn emptied_advice(at_ms: u64) -> String {
+    let at = time(at_ms.next_multiple_of(1_000));
+    format!(
+        "all backups up to {at} were deleted, and later ones may have replaced their files. To verify or restore them, \
+         put `include_deleted = true` and `as_of = \"{at}\"` into the target file; do not use --skip-damaged-files"
+    )
 }
 
 fn hidden_advice(hidden: &HiddenFiles) -> String {
@@ -222,7 +251,7 @@ fn version_choice(described: &Described) -> Result<VersionChoice, String> {
     let as_of = as_of.as_deref().map(input::time::moment).transpose()?;
     let as_of_ms = as_of.map(|at| u64::try_from(at.as_millisecond()).unwrap_or(0));
     // The retention lists are signed, and apply to a restore to any time.
-    let later_prefix = (as_of.is_some() && !ignore_later_retention).then_some("retention");
+    let later_prefix = ((as_of.is_some() || *include_deleted) && !ignore_later_retention).then_some("retention");
     Ok(VersionChoice { as_of_ms, include_deleted: *include_deleted, later_prefix })
 }
 

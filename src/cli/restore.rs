@@ -50,8 +50,12 @@ pub(crate) struct From {
 impl From {
     /// The repository. Called within a tokio runtime.
     pub(super) fn repository(&self) -> Result<Repository, CliError> {
+        self.repository_for(&Moment::Latest)
+    }
+
+    fn repository_for(&self, moment: &Moment) -> Result<Repository, CliError> {
         // Nothing is ever deleted through it.
-        Ok(Repository::new(self.place.open()?, true).in_history(self.history.clone()))
+        Ok(Repository::new(self.place.open_for(moment)?, true).in_history(self.history.clone()))
     }
 
     /// The private keys.
@@ -173,7 +177,7 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
     let purpose = if acts { args.answers.complete(&global.data, args.force, output)? } else { args.answers.purpose() };
     let progress = Said::new();
     blocking(|cancel| {
-        let options = prepare(args.from.repository()?);
+        let options = prepare(args.from.repository_for(&args.moment())?);
         if args.list {
             return list(&options, output);
         }

@@ -37,6 +37,8 @@ pub struct HiddenFiles {
     pub overwritten: usize,
     /// When the first of them was overwritten.
     pub overwritten_ms: Option<u64>,
+    /// If all files were deleted and new ones followed: when the last of the deleted ones was written. Pruning never removes all.
+    pub emptied_after_ms: Option<u64>,
 }
 
 /// One version of a file, or a delete marker.
@@ -84,7 +86,8 @@ impl HiddenFiles {
             (VersionChoice::default(), VersionChoice { include_deleted: true, ..VersionChoice::default() });
         let visible = histories.values().filter_map(|history| now.select(history));
         let newest_ms = visible.clone().map(|version| version.file.stored_ms).max();
-        let mut hidden = Self { visible: visible.count(), ..Self::default() };
+        let mut hidden =
+            Self { visible: visible.count(), emptied_after_ms: emptied_after_ms(histories), ..Self::default() };
         for history in histories.values() {
             let Some(last) = undeleted.select(history) else { continue };
             let contents = history.iter().filter(|version| !version.is_marker);
@@ -104,6 +107,25 @@ impl HiddenFiles {
         }
         hidden
     }
+}
+
+fn emptied_after_ms(histories: &Histories) -> Option<u64> {
+    let lifetime = |history: &Vec<Version>| {
+        let times =
+            |of_markers| history.iter().filter(move |one| one.is_marker == of_markers).map(|one| one.file.stored_ms);
+        let written_ms = times(false).min()?;
+        Some((written_ms, times(true).filter(|at_ms| *at_ms >= written_ms).min().unwrap_or(u64::MAX)))
+    };
+    let mut lifetimes = Vec::from_iter(histories.values().filter_map(lifetime));
+    lifetimes.sort_unstable();
+    let (mut found, mut previous_ms, mut all_deleted_ms) = (None, None, 0);
+    for (written_ms, deleted_ms) in lifetimes {
+        if all_deleted_ms < written_ms {
+            found = previous_ms;
+        }
+        (previous_ms, all_deleted_ms) = (Some(written_ms), all_deleted_ms.max(deleted_ms));
+    }
+    found
 }
 
 impl Bucket {
@@ -239,9 +261,16 @@ mod tests {
         let (pruned, repeated): (&[_], &[_]) = (&[("", 50), ("a", 10)], &[("b", 21), ("b", 20)]);
         assert_eq!(count(&[pruned, repeated, &[("", 5)]]), HiddenFiles { visible: 1, ..HiddenFiles::default() });
         let hidden = count(&[pruned, &[("y", 70), ("x", 60), ("b", 20)], &[("", 90), ("c", 80)]]);
-        let wanted =
-            HiddenFiles { visible: 1, deleted: 1, deleted_ms: Some(90), overwritten: 1, overwritten_ms: Some(60) };
+        let wanted = HiddenFiles {
+            visible: 1,
+            deleted: 1,
+            deleted_ms: Some(90),
+            overwritten: 1,
+            overwritten_ms: Some(60),
+            emptied_after_ms: None,
+        };
         assert_eq!(hidden, wanted);
+        assert_eq!(count(&[pruned, &[("", 55), ("b", 20)], &[("c", 60)]]).emptied_after_ms, Some(20));
         assert_eq!((count(&[pruned]).visible, count(&[pruned]).deleted), (0, 1));
     }
 }

@@ -202,6 +202,9 @@ async fn a_case_returns_to_its_desk_without_an_erased_name_and_a_ban_on_ai_stays
     // A directory whose log cannot be read is no success.
     std::fs::remove_dir_all(lost.join("log")).unwrap();
     assert_eq!(merge(&machine.server, &["--data-dir", text(&lost)]).await["keep_source"], true);
+    std::fs::write(lost.join("rehearsal"), "").unwrap();
+    let refused = machine.server.command(&["merge", "--data-dir", text(&lost)]).run().await;
+    assert!(refused.stderr.contains("--only-add"), "{refused:?}");
     owner.add_backup_target(&machine.path("backups")).await;
     newest_backup(&owner).await;
     let refused = machine.server.command(&["merge", "--data-dir", text(&machine.path("backups"))]).run().await;

@@ -13,6 +13,7 @@ use holdfast_backup::restore::RestoreError;
 use holdfast_backup::restore::desk::RestoreJob;
 use holdfast_backup::restore::merge::{BackupSource, MergeOptions, MergeReport, MergeSource, is_source, merge};
 use holdfast_backup::target::{Target, TargetError, open};
+use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::chat::history::merge::commands::{MergeNote, Step};
 use holdfast_core::command::{Actor, Command, Envelope};
 use holdfast_core::keys::Key;
@@ -207,6 +208,11 @@ fn source(app: &AdminState, caller: Caller, request: &MergeRequest) -> Result<Me
     let real = dir.read_dir().and_then(|_| dir.canonicalize()).map_err(|error| not_found(&error))?;
     if app.data.canonicalize().is_ok_and(|own| own == real) {
         return Err(invalid("merge_source_invalid", "this is the running server's own data directory", field));
+    }
+    if is_rehearsal(&real) && !request.only_add {
+        let detail =
+            "this is a rehearsal, whose edits and deletions were only tried: merge only its additions (--only-add)";
+        return Err(invalid("merge_source_invalid", detail, field));
     }
     if is_source(&real) {
         Ok(MergeSource::Directory(real))
