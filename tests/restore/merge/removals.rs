@@ -108,3 +108,106 @@ async fn held_evidence_returns_to_e_discovery_or_the_source_must_be_kept() {
     assert_eq!(merge(&machine.server, &source).await["totals"]["evidence"], 0, "it is there once");
     machine.server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn copies_bring_back_no_removed_file_and_no_erased_person() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, member, channel) = (machine.owner.clone(), machine.member.clone(), machine.channel.clone());
+    let other = owner.channel("public", &[]).await;
+    owner.add_backup_target(&machine.path("backups")).await;
+    let removed = send_file(&member, &channel, "salaries.txt", b"salaries").await;
+    machine.snapshot().await;
+    let zoe = owner.invite("member", &[&channel]).await;
+    zoe.say(&channel, "zqdiagnosis").await;
+    send_file(&zoe, &channel, "zqscan.txt", b"the scan").await;
+    let sources = [1, 2, 3].map(|seq| json!({"channel_id": channel, "seq": seq}));
+    let transcript = json!({"client_id": client_id(), "sources": sources});
+    owner.api.post(&format!("/channels/{other}/transcripts"), transcript).await.expect(201);
+    let backup = newest_backup(&owner).await;
+    erase(&owner, &zoe.id, true).await;
+    newest_backup(&owner).await;
+    machine.roll_back().await;
+
+    let file = removed["files"][0]["id"].as_str().unwrap();
+    machine.server.command(&["files", "remove", "--yes", file]).run().await.expect(0);
+    let report = preview_and_merge(&machine.server, &["--target", "disk", "--backup", &backup]).await;
+    assert_eq!([&left_out(&report)["file_skipped"], &left_out(&report)["erased"]], [1, 2]);
+    let merged = &owner.history(&other).await[0];
+    assert!(merged["files"].is_null() && !merged.to_string().contains("zq"), "{merged}");
+    machine.server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn longer_periods_and_the_held_name_of_an_erased_person_return_or_are_reported() {
+    let (mut machine, counsel) = (Machine::new(Options::plain()).await, Counsel::new().await);
+    let (owner, channel) = (machine.owner.clone(), machine.channel.clone());
+    owner.api.post("/admin/holds", json!({"name": "Case", "channel_ids": [channel]})).await.expect(201);
+    let shared = owner.channel("public", &[]).await;
+    machine.snapshot().await;
+    let zoe = owner.invite("member", &[&channel]).await;
+    zoe.say(&channel, "sell now").await;
+    erase(&owner, &zoe.id, false).await;
+    let trading = owner.channel("public", &[]).await;
+    let order = owner.say(&trading, "zqorder").await;
+    let preserve = async |server: &Server, target: &str| {
+        server.command(&["retention", "set", target, "--preserve-for", "3650"]).run().await.expect(0);
+    };
+    preserve(&machine.server, &trading).await;
+    preserve(&machine.server, &shared).await;
+    let lost = machine.roll_back().await;
+
+    let source = ["--data-dir", text(&lost)];
+    let report = preview_and_merge(&machine.server, &source).await;
+    assert_eq!((&left_out(&report)["policies_missing"], &report["keep_source"]), (&json!(1), &json!(true)));
+    preserve(&machine.server, &shared).await;
+    assert_eq!(merge(&machine.server, &source).await["keep_source"], false);
+    owner.change(&order, None).await;
+    let export = counsel.obtain(&machine.server, &owner, &["--channel", &channel, "--channel", &trading]).await;
+    assert_eq!([zoe.username.as_str(), "zqorder"].map(|word| export.contains(word)), [true; 2]);
+    assert_ne!(owner.api.get(&format!("/users/{}", zoe.id)).await.expect(200)["username"], zoe.username);
+    machine.server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_case_returns_to_its_desk_without_an_erased_name_and_a_ban_on_ai_stays() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, visitor) = (machine.owner.clone(), machine.member.clone());
+    let staff = owner.channel("private", &[]).await;
+    let desk = json!({
+        "username": "help", "display_name": "Help", "staff_channel_id": staff, "greeting": "Hello", "guests": true,
+        "enabled": true,
+    });
+    let desk = owner.api.post("/admin/desks", desk).await.expect(201)["id"].as_str().unwrap().to_owned();
+    machine.snapshot().await;
+    let opened = visitor.api.post(&format!("/desks/{desk}/case"), json!({})).await.json();
+    let case = opened["channel_id"].as_str().unwrap();
+    for (person, action) in [(&visitor, "hand_over"), (&owner, "take")] {
+        person.api.post(&format!("/cases/{case}/actions"), json!({"action": action})).await.expect(200);
+    }
+    let title = async || owner.api.get(&format!("/channels/{case}")).await.expect(200).to_string();
+    let name = owner.api.get(&format!("/users/{}", visitor.id)).await.expect(200)["display_name"].take();
+    let name = name.as_str().unwrap();
+    assert!(title().await.contains(name));
+    let private = owner.channel("private", &[]).await;
+    owner.api.put(&format!("/channels/{private}/ai"), json!({"allowed": false})).await;
+    owner.say(&private, "secret").await;
+    let lost = machine.roll_back().await;
+
+    erase(&owner, &visitor.id, false).await;
+    let report = preview_and_merge(&machine.server, &["--data-dir", text(&lost)]).await;
+    assert!(!title().await.contains(name) && !report.to_string().contains(name), "{report:#}");
+    assert_eq!(owner.api.get(&format!("/desks/{desk}/cases")).await.expect(200)["items"][0]["channel_id"], case);
+    assert_eq!(owner.api.get(&format!("/channels/{private}/ai")).await.expect(200)["allowed"], false);
+
+    // A directory whose log cannot be read is no success.
+    std::fs::remove_dir_all(lost.join("log")).unwrap();
+    assert_eq!(merge(&machine.server, &["--data-dir", text(&lost)]).await["keep_source"], true);
+    std::fs::write(lost.join("rehearsal"), "").unwrap();
+    let refused = machine.server.command(&["merge", "--data-dir", text(&lost)]).run().await;
+    assert!(refused.stderr.contains("--only-add"), "{refused:?}");
+    owner.add_backup_target(&machine.path("backups")).await;
+    newest_backup(&owner).await;
+    let refused = machine.server.command(&["merge", "--data-dir", text(&machine.path("backups"))]).run().await;
+    assert!(refused.stderr.contains("backup repository"), "{refused:?}");
+    machine.server.stop().await;
+}

@@ -6,6 +6,7 @@ mod compare;
 mod directory;
 mod evidence;
 mod history;
+mod policies;
 mod replay;
 mod report;
 mod write;
@@ -170,11 +171,13 @@ impl Job<'_> {
         let totals = &mut self.report.totals;
         totals.leave_out(MergeReason::HoldsMissing, history.holds_missing);
         totals.leave_out(MergeReason::ErasuresMissing, history.erasures_missing);
+        let policies_missing = history.policies.count_missing(history.state, self.live.projection())?;
+        totals.leave_out(MergeReason::PoliciesMissing, policies_missing);
         let channels = scan::by_id::<rows::Channel>(history.state, |id| Key::Channel(ChannelId(id)));
         let channels = channels.collect::<std::result::Result<Vec<_>, _>>()?;
         for (done, (_, lost)) in (0..).zip(&channels) {
             self.progress(Stage::Placing, done, channels.len() as u64)?;
-            let difference = compare::conversation(self, history, lost)?;
+            let difference = compare::conversation(self, history, &history.anonymise(self.live.projection(), lost)?)?;
             let described = report::describe(self, history.state, &difference)?;
             self.report.add(described);
             write::conversation(self, history, difference)?;

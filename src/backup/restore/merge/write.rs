@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 
 use holdfast_core::access::is_open;
+use holdfast_core::assistants::cases;
 use holdfast_core::chat::history::commands::{Action, MarkHistoryRead};
 use holdfast_core::chat::history::merge::commands::{
-    MergeConversation, MergeMessages, MergePeople, MergedMessage, MessageRef, Step,
+    MergeConversation, MergeMessages, MergePeople, MergedErasure, MergedMessage, MessageRef, Step,
 };
 use holdfast_core::chat::history::merge::{counterpart, is_merged};
 use holdfast_core::chat::{copies, senders};
 use holdfast_core::command::{Command, ImportHistory};
 use holdfast_core::erasure;
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::{ChannelId, UserId, WebhookId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands as retention;
 use holdfast_core::retention::{floor, scan};
@@ -36,12 +37,16 @@ fn changed_meanwhile() -> RestoreError {
 
 pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, difference: Difference) -> Result<()> {
     let Difference { lost, target, channel, threads, evidence, mut people, .. } = difference;
-    if channel.is_empty() && threads.is_empty() && evidence.rows.is_empty() {
+    if channel.is_empty() && threads.is_empty() && evidence.rows.is_empty() && evidence.identities.is_empty() {
         return Ok(());
     }
     let live = job.live.projection();
     let mut new = MergeConversation { channel: (*lost).clone(), ..MergeConversation::default() };
     if target.is_none() {
+        new.periods = history.policies.of_lost((history.state, live), &lost)?;
+        new.closed_to_ai = history.state.get(&Key::ClosedToAi(ChannelId(lost.id)))?.is_some();
+        new.case = cases::get(history.state, ChannelId(lost.id))?;
+        people.extend(new.case.iter().flat_map(|case| [case.desk, case.visitor]));
         for (user, role) in members(history, live, &lost)? {
             // Anybody can join an open channel again.
             if !is_open(lost.kind()) || people.contains(&user) || live.get(&Key::User(UserId(user)))?.is_some() {
@@ -95,7 +100,8 @@ fn create_accounts(job: &mut Job<'_>, history: &History<'_>, people: impl IntoIt
                     continue;
                 }
                 let (username, role) = (INTEGRATION.to_owned(), Role::Bot.into());
-                rows::User { id: id.0, username, display_name, role, ..rows::User::default() }
+                let created_ms = integration_created_ms(history.state, WebhookId(id.0))?;
+                rows::User { id: id.0, username, display_name, role, created_ms, ..rows::User::default() }
             }
         };
         if history.erasure(live, id.0)?.is_some() {
@@ -107,7 +113,23 @@ fn create_accounts(job: &mut Job<'_>, history: &History<'_>, people: impl IntoIt
         users.push(user);
     }
     let mut batches = users.chunks(limits::RESTORE_MESSAGES_MAX);
-    batches.try_for_each(|users| job.log(Step::People(MergePeople { users: users.to_vec() }), &[]))
+    batches.try_for_each(|users| {
+        let mut erased = Vec::new();
+        for user in users.iter().map(|user| user.id) {
+            erased.extend(history.erasure(live, user)?.map(|messages| MergedErasure {
+                user,
+                messages,
+                identity: None,
+            }));
+        }
+        job.log(Step::People(MergePeople { users: users.to_vec(), erased }), &[])
+    })
+}
+
+/// By this time, a later merge recognises the account that stands for a webhook or slash command.
+fn integration_created_ms(source: &dyn View, id: WebhookId) -> Result<u64> {
+    let webhook = source.row::<rows::Webhook>(Key::Webhook(id))?.map(|row| row.created_ms);
+    Ok(webhook.or(source.row::<rows::Slash>(Key::Slash(id))?.map(|row| row.created_ms)).unwrap_or_default())
 }
 
 fn preserve(job: &Job<'_>, history: &History<'_>, channel: ChannelId, evidence: Evidence) -> Result<()> {
@@ -130,7 +152,13 @@ fn preserve(job: &Job<'_>, history: &History<'_>, channel: ChannelId, evidence: 
         }
         batch.rows.push(row);
     }
-    flush(&mut batch)
+    flush(&mut batch)?;
+    for (user, identity) in evidence.identities {
+        let messages = history.erasure(job.live.projection(), user)? == Some(true);
+        let erased = vec![MergedErasure { user, messages, identity: Some(identity) }];
+        job.log(Step::People(MergePeople { users: Vec::new(), erased }), &[])?;
+    }
+    Ok(())
 }
 
 /// The next command of a channel or thread.

@@ -1,11 +1,14 @@
 //! Merging messages from a lost history of this installation. `src/backup/restore/merge/DESIGN.md` has the design.
 //!
-//! - Everything keeps its ID, and an ID that exists is never added again.
+//! - Everything has the ID that its command gives it, and an ID that exists is never added again.
 //! - A merged account cannot sign in, and an existing conversation gets no members.
-//! - A merged message never produces a `message.created` event.
+//! - A merged message produces a `message.created` event only in the change feed.
 
 pub mod commands;
+mod erased;
 mod messages;
+
+pub use erased::redact;
 
 use commands::{MergeConversation, MergeHistory, MergeNote, MergeResult, Step};
 use serde_json::json;
@@ -13,14 +16,17 @@ use serde_json::json;
 use super::commands::{Action, ImportHistory};
 use super::conversations::{find_conversation, join, unique_key};
 use crate::access::is_open;
+use crate::assistants::{accounts, cases};
 use crate::audit::Act;
-use crate::chat::{Context, Ruled, pictures};
+use crate::chat::{Context, Ruled, pictures, senders};
 use crate::command::Command;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::{Key, name_hash};
 use crate::merge::free_name;
 use crate::refusal::RefusalCode;
+use crate::retention::commands::PolicyChange;
+use crate::retention::policy;
 use crate::rows::{self, MemberRole, Reference, Role};
 use crate::sites::{self, Read};
 use crate::view::View;
@@ -74,7 +80,10 @@ pub(super) fn run(ctx: &mut Context<'_>, command: &MergeHistory) -> Ruled<()> {
             Ok(())
         }
         _ if ctx.index == Context::UNLOGGED => Ok(()),
-        Step::People(people) => people.users.iter().try_for_each(|user| create_user(ctx, user)),
+        Step::People(people) => {
+            people.users.iter().try_for_each(|user| create_user(ctx, user))?;
+            people.erased.iter().try_for_each(|erasure| erased::merge(ctx, erasure))
+        }
         Step::Conversation(conversation) => create_conversation(ctx, conversation),
         Step::Messages(batch) => messages::merge(ctx, batch),
     }
@@ -120,7 +129,7 @@ fn create_user(ctx: &mut Context<'_>, lost: &rows::User) -> Ruled<()> {
 }
 
 fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ruled<()> {
-    let MergeConversation { channel: lost, managers, members } = command;
+    let MergeConversation { channel: lost, managers, members, periods, closed_to_ai, case } = command;
     let id = ChannelId(lost.id);
     if let Some(existing) = counterpart(&ctx.changes, lost)? {
         if existing != id {
@@ -133,11 +142,28 @@ fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ru
     if is_open(row.kind()) && ctx.changes.get(&name_key(&row.name))?.is_some() {
         row.name = free_name(&ctx.changes, (&format!("{} ", row.name), limits::CHANNEL_NAME_CHARS_MAX), name_key)?;
     }
+    if let Some(case) = case {
+        // An erasure renames only the cases of the desks that exist.
+        if id == cases::channel_id(case.desk, UserId(case.visitor)) && accounts::get(&ctx.changes, case.desk)?.is_some()
+        {
+            row.name = cases::channel_name(&ctx.changes, case.desk, UserId(case.visitor))?;
+            cases::store(ctx, id, *case)?;
+        } else {
+            row.name = senders::name(&ctx.changes, UserId(case.desk))?;
+        }
+    }
+    if *closed_to_ai {
+        ctx.changes.put(Key::ClosedToAi(id), Reference { id: id.0 })?;
+    }
     if let Some(key) = unique_key(&row) {
         ctx.changes.put(key, Reference { id: id.0 })?;
     }
     ctx.changes.put(Key::Channel(id), row.clone())?;
     ctx.changes.put(Key::ChannelHead(id), rows::ChannelHead::default())?;
+    if let Some(periods) = periods {
+        let periods = Some(periods.longest(policy::of_channel(&ctx.changes, id, ctx.now_ms)?));
+        ctx.changes.put(Key::Policy(id.0), policy::immediate(&PolicyChange { target: id.0, periods }, ctx.now_ms))?;
+    }
     for (users, role) in [(managers, MemberRole::Manager), (members, MemberRole::Member)] {
         users.iter().try_for_each(|user| join(ctx, &row, UserId(*user), role))?;
     }
