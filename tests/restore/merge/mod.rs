@@ -169,7 +169,11 @@ async fn merged_messages_keep_their_ties_and_notify_nobody() {
     let (owner, member, channel) = (machine.owner.clone(), machine.member.clone(), machine.channel.clone());
     let (messages, typo) = (format!("/channels/{channel}/messages"), owner.say(&channel, "tpyo").await);
     machine.snapshot().await;
-    owner.change(&typo, Some("typo")).await;
+    owner.change(&typo, Some("typu")).await;
+    // The two edits must not share a millisecond.
+    machine.server.stop().await;
+    machine.server.restart().await;
+    owner.api.patch(&format!("{messages}/1"), 2, json!({"body": "typo"})).await.expect(200);
     let mention = format!("@{} look", member.username);
     owner.say(&channel, &mention).await;
     owner.api.post(&messages, json!({"client_id": client_id(), "body": "quoting", "quote_seq": 2})).await.expect(201);
@@ -191,6 +195,7 @@ async fn merged_messages_keep_their_ties_and_notify_nobody() {
     let feed = owner.api.with_token(token.as_str().unwrap()).get("/admin/feed").await.text();
     assert!([" look", "quoting", "lost reply"].iter().all(|body| feed.contains(body)), "{feed}");
     assert_eq!(texts(&member, &channel).await, ["typo", "sent to both", &mention, "quoting"]);
+    assert_eq!(member.history(&channel).await[0]["version"], 3);
     assert_eq!(member.history(&channel).await[3]["quote"]["body"], mention);
     assert_eq!(texts(&member, &thread).await, ["new reply", "lost reply"]);
 

@@ -149,7 +149,7 @@ impl Comparison<'_, '_> {
             match target.zip(plan.known.get(&row.id).copied()) {
                 Some((target, at)) => {
                     matched.insert(at.seq);
-                    plan.changes.extend(self.shared(((id, seq), &row), (target, at.seq), marked.contains(&seq))?);
+                    plan.changes.extend(self.changes(((id, seq), &row), (target, at.seq), marked.contains(&seq))?);
                 }
                 None => unmatched.push(seq),
             }
@@ -167,7 +167,7 @@ impl Comparison<'_, '_> {
                 && self.is_resent(((id, seq), &row), (target, at.seq))?
             {
                 plan.known.insert(row.id, at);
-                plan.changes.extend(self.shared(((id, seq), &row), (target, at.seq), marked.contains(&seq))?);
+                plan.changes.extend(self.changes(((id, seq), &row), (target, at.seq), marked.contains(&seq))?);
             } else {
                 self.lost(&mut plan, (seq, &row), blocked)?;
             }
@@ -194,7 +194,23 @@ impl Comparison<'_, '_> {
         Ok((is_changed || same_files) && first_text == present.versions.first().map_or(&here.body, |old| &old.body))
     }
 
-    /// A message that both sides have.
+    /// The changes of a message that both sides have. The edits before the last one complete its edit history.
+    fn changes(&mut self, (place, row): (Place, &Message), at: Place, has_marks: bool) -> Result<Vec<MergedChange>> {
+        let Some(last) = self.shared((place, row), at, has_marks)? else { return Ok(Vec::new()) };
+        let mut changes = Vec::new();
+        if last.body.is_some() {
+            // The rule skips those that are not later than the server's text.
+            for old in MessageContent::read(self.history.state, place, row)?.versions {
+                if old.at_ms > row.created_ms && old.at_ms < last.at_ms {
+                    changes.push(MergedChange { at_ms: old.at_ms, body: Some(old.body), calls: None, ..last });
+                }
+            }
+        }
+        changes.push(last);
+        Ok(changes)
+    }
+
+    /// The last change of a message that both sides have.
     fn shared(&mut self, (place, row): (Place, &Message), at: Place, has_marks: bool) -> Result<Option<MergedChange>> {
         let source = self.history.state;
         let here = self.live.row::<Message>(Key::Message(at.0, at.1))?;
