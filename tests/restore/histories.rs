@@ -581,7 +581,7 @@ async fn a_server_leaves_the_history_that_its_clone_is_writing_to() {
     let office = Office::open().await;
     office.say("second").await;
     office.back_up(false).await;
-    let claim = std::fs::read_to_string(office.server.data().join("backup/disk/claim")).unwrap();
+    let claim = std::fs::read_to_string(office.server.data().join("backup/targets/disk/claim")).unwrap();
     std::fs::write(office.folder().join(claim + "0"), "").unwrap();
     office.say("third").await;
     assert!(run(&office.server, "backup now").await.contains("a clone of this server"));

@@ -31,7 +31,6 @@ use crate::restore::loss::{first_later, first_record_after};
 pub(crate) struct Server {
     /// The installation, in hex.
     pub(crate) cluster: String,
-    pub(crate) node: u16,
     pub(crate) log: LogReader,
     pub(crate) applied: Applied,
     /// The ID of its last restore; 0: none.
@@ -46,14 +45,9 @@ pub(crate) struct Server {
 
 impl Server {
     /// A server that does not lead, and whose restore no admin has confirmed.
-    pub(crate) fn new(
-        (cluster, node): (&[u8; 16], u16),
-        state: &Projection,
-        log: &LogReader,
-    ) -> Result<Self, ViewError> {
+    pub(crate) fn new(cluster: &[u8; 16], state: &Projection, log: &LogReader) -> Result<Self, ViewError> {
         Ok(Self {
             cluster: HEXLOWER.encode(cluster),
-            node,
             log: log.clone(),
             applied: state.applied(),
             restore: state.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id),

@@ -35,7 +35,7 @@ impl BackupService {
 
     fn server(&self) -> Result<Server, ViewError> {
         let (options, node) = (&self.0.options, &self.0.options.node);
-        let server = Server::new((&options.cluster, options.member), node.projection(), node.log())?;
+        let server = Server::new(&options.cluster, node.projection(), node.log())?;
         let is_replacement = restore_purpose::is_replacement(&options.data, server.restore);
         Ok(Server { is_replacement, leads: node.leads() && node.serves(), ..server })
     }

@@ -109,7 +109,10 @@ fn is_readable(survey: &Survey, backup: &str) -> bool {
 
 fn open_losses(survey: &Survey) -> impl Iterator<Item = &Loss> {
     let is_unconfirmed = survey.is_unconfirmed();
-    survey.losses.iter().filter(move |loss| loss.kind != LossKind::RestoredCopy && survey.is_guarded(loss.last) && !is_unconfirmed)
+    survey
+        .losses
+        .iter()
+        .filter(move |loss| loss.kind != LossKind::RestoredCopy && survey.is_guarded(loss.last) && !is_unconfirmed)
 }
 
 impl Inventory {
