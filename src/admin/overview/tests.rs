@@ -112,6 +112,7 @@ fn well() -> Facts {
 /// A target with a backup of yesterday and a good drill.
 fn usb_target() -> TargetStatus {
     TargetStatus {
+        vanished: None,
         name: "usb".to_owned(),
         enabled: true,
         looked_ms: Some(NOW),
