@@ -191,7 +191,7 @@ fn open() -> Vec<Route> {
     });
     let restore = json!({
         "token": "hfs_x", "place": {"kind": "directory", "path": "/srv"}, "key": "x", "signer": "x", "backup": "x",
-        "to_time_ms": 1,
+        "to_time_ms": 1, "history": "x", "purpose": "rehearsal",
     });
     let join = json!({"token": "hfs_x", "kind": "standby", "invitation": "x", "name": "x", "public_url": "x"});
     let accept = json!({
@@ -593,8 +593,6 @@ fn backups() -> Vec<Route> {
         route("GET", "/admin/backups/targets/{target}/drills/{drill}", Auditor),
         route("PUT", "/admin/backups/targets/{target}/backups/{backup}/pin", Admin),
         route("DELETE", "/admin/backups/targets/{target}/backups/{backup}/pin", Admin),
-        with_body("POST", "/admin/backups/targets/{target}/losses", Admin, json!({"history": "none", "records": 1})),
-        route("POST", "/admin/backups/replacement", Admin),
         route("GET", "/admin/backups/jobs", Auditor),
         with_body("POST", "/admin/backups/jobs", Admin, job),
         route("GET", "/admin/backups/jobs/{job}", Auditor),
@@ -647,6 +645,7 @@ fn looked_after() -> Vec<Route> {
     use Who::{Admin, Auditor};
     let back = json!({
         "target": "none", "backup": "x", "to_time_ms": 1, "key": "x", "organisation": "X", "signer": "x",
+        "history": "x", "purpose": "replacement",
     });
     let people = json!({
         "name": "staff.csv", "file": data_encoding::BASE64.encode(b"Name,User name\nAda,ada\n"), "dry_run": true,
@@ -751,7 +750,7 @@ fn server() -> Vec<Route> {
             Admin,
             json!({
                 "directory": "/nowhere", "target": "nowhere", "key": "none", "signer": "nobody", "channel_id": "1", "as_of_ms": 1,
-                "message_ids": ["1"], "overwrite": false, "dry_run": true,
+                "message_ids": ["1"], "overwrite": false, "dry_run": true, "history": "x",
             }),
         ),
         route("DELETE", "/admin/restore/messages", Admin),

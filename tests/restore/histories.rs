@@ -525,8 +525,11 @@ async fn a_standby_that_returns_does_not_miss_what_the_active_node_has_pruned() 
     let mut standby = join(&office.server, pair.server(1)).await;
     let is_protected = async || (pair_status(office.server.data()).await?["protected"] == true).then_some(());
     until("it is filled", is_protected).await;
+    let pinned = office.back_up(true).await;
+    run(&office.server, &format!("backup pin disk {pinned}")).await;
     run(&standby, "backup now --full").await;
     standby.stop().await;
+    run(&office.server, &format!("backup unpin disk {pinned}")).await;
     office.say("alone").await;
     office.back_up(true).await;
     run(&office.server, "backup prune disk").await;
@@ -574,15 +577,19 @@ async fn damage_that_one_node_finds_is_avoided_by_the_other_and_stays_an_alarm()
     assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
     let status = admin_get(standby.data(), "/api/v1/admin/backups").await.unwrap();
     assert_eq!(status["alarms"][0]["code"], "backups_vanished", "{status}");
+    run(&office.server, "backup prune disk").await;
+    assert!(!office.alarms().await.contains(&"backup_damaged".to_owned()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_server_leaves_the_history_that_its_clone_is_writing_to() {
     let office = Office::open().await;
     office.say("second").await;
-    office.back_up(false).await;
-    let claim = std::fs::read_to_string(office.server.data().join("backup/targets/disk/claim")).unwrap();
-    std::fs::write(office.folder().join(claim + "0"), "").unwrap();
+    let manifest = office.folder().join(format!("manifests/{}.json", office.back_up(false).await));
+    let manifest: Value = serde_json::from_slice(&std::fs::read(manifest).unwrap()).unwrap();
+    let claim = format!("writers/{:.8}-{}-root-0", manifest["cluster"].as_str().unwrap(), manifest["node"]);
+    std::fs::create_dir_all(office.folder().join("writers")).unwrap();
+    std::fs::write(office.folder().join(claim), "").unwrap();
     office.say("third").await;
     assert!(run(&office.server, "backup now").await.contains("a clone of this server"));
     assert!(office.folder().join("histories").exists());
@@ -613,4 +620,54 @@ async fn without_retention_only_the_storages_owner_may_remove_a_backup_also_from
     office.back_up(true).await;
     let alarm = office.owner.finding("backups_vanished").await.unwrap();
     assert!(alarm["detail"].as_str().unwrap().contains(&format!("the newest is {}", made[1])), "{alarm}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn times_restore_after_a_clock_that_was_behind() {
+    let clock = Clock::new();
+    let mut office = Office::open_with(clock.options(options())).await;
+    run(&office.server, "backup set --keep-last 9").await;
+    let mut times = Vec::new();
+    for day in [1, 2, 3, 4, 1, 5] {
+        clock.set(day);
+        office.owner = office.sign_in(&office.server).await;
+        office.say(&day.to_string()).await;
+        office.back_up(true).await;
+        times.push(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24 * day + 1));
+    }
+    assert_eq!(office.restored(&["--to-time", &times[0].to_string()]).await.unwrap(), ["first", "1"]);
+    assert_eq!(office.restored(&["--to-time", &times[2].to_string()]).await.unwrap(), ["first", "1", "2", "3"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn damage_is_repaired_when_its_disk_returns() {
+    let office = Office::open().await;
+    let chunk =
+        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
+    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
+    refused(&office.server, "backup verify disk").await;
+    let away = office.place.path().join("away");
+    std::fs::rename(office.folder(), &away).unwrap();
+    std::fs::create_dir(office.folder()).unwrap();
+    office.back_up(false).await;
+    copy(&away, &office.folder());
+    office.say("second").await;
+    office.back_up(false).await;
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "second"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_history_whose_end_was_given_up_is_the_default_until_the_server_has_another() {
+    let mut office = Office::open().await;
+    run(&office.server, "backup set --keep-last 9").await;
+    office.back_up(false).await;
+    office.go_back(&["--replace-original"]).await;
+    office.say("kept").await;
+    office.back_up(false).await;
+    office.snapshot(false).await;
+    office.say("lost").await;
+    office.back_up(false).await;
+    office.snapshot(true).await;
+    run(&office.server, &accept(&office.history("lost").await)).await;
+    assert!(office.restored(&[]).await.unwrap().contains(&"kept".to_owned()));
 }

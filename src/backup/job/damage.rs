@@ -21,6 +21,9 @@ pub(crate) struct Damage {
     /// A verification found it, so a drill of the newest backup does not show that it is gone.
     #[serde(default)]
     pub(crate) is_from_verify: bool,
+    /// When it was found, as its marker on the target says.
+    #[serde(default)]
+    pub(crate) at_ms: u64,
 }
 
 impl Damage {

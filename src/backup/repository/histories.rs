@@ -46,7 +46,7 @@ pub struct History {
     pub(crate) is_side: bool,
     /// A later restore was confirmed to replace it.
     pub(crate) is_replaced: bool,
-    /// An admin has given up its newest records.
+    /// An admin has given up its newest records, on a server whose own history is here to take its place.
     pub(crate) is_given_up: bool,
 }
 
@@ -80,8 +80,10 @@ pub(crate) struct Link {
     pub(crate) is_whole: bool,
     /// An admin has given up the records that only it has.
     pub(crate) is_accepted: bool,
-    /// It was made while a clock was ahead: a later backup ends before it, and covers its times.
-    pub(crate) is_overtaken: bool,
+    /// See [`Acceptance::by`].
+    accepted_by: Option<(u64, u64)>,
+    /// It was made with a wrong clock. The next backup covers its times.
+    pub(crate) is_misdated: bool,
     /// The end of the backup whose times it continues, in Unix milliseconds.
     follows_ms: Option<u64>,
 }
@@ -163,15 +165,21 @@ impl Histories {
         self.follow_in_time(listed, at, manifest.end_ms());
     }
 
-    /// Finds the last backup before this one, without a gap, that does not end later.
+    /// Finds the last backup before this one, without a gap, that does not end later. If there are others between them, either their clock
+    /// was ahead, and the time has jumped by as much before them, or this one's is behind.
     fn follow_in_time(&mut self, listed: &[Listed], at: usize, end_ms: u64) {
         let joined = |at: &usize| self.links[*at].ancestor.filter(|_| self.links[*at].is_joined);
         let end = |at: usize| listed[at].manifest.as_ref().map_or(0, Manifest::end_ms);
-        let earlier = || std::iter::successors(joined(&at), joined);
+        let earlier = || std::iter::successors(joined(&at), joined).filter(|before| !self.links[*before].is_misdated);
         let Some(found) = earlier().find(|before| end(*before) <= end_ms) else { return };
-        for overtaken in Vec::from_iter(earlier().take_while(|before| *before != found)) {
-            self.links[overtaken].is_overtaken = true;
+        let between = Vec::from_iter(earlier().take_while(|before| *before != found));
+        if let Some((last, first)) = between.first().zip(between.last())
+            && end(*first) - end(found) < end(*last) - end_ms
+        {
+            self.links[at].is_misdated = true;
+            return;
         }
+        between.into_iter().for_each(|ahead| self.links[ahead].is_misdated = true);
         self.links[at].follows_ms = Some(end(found));
     }
 
@@ -213,8 +221,18 @@ impl Histories {
             one.cluster == cluster && one.folder == accepted.folder && one.generation == accepted.generation
         };
         for at in self.all.iter().filter(is_meant).flat_map(|history| &history.backups) {
-            self.links[*at].is_accepted |= (&accepted.first..=&accepted.last).contains(&&listed[*at].name);
+            if (&accepted.first..=&accepted.last).contains(&&listed[*at].name) {
+                (self.links[*at].is_accepted, self.links[*at].accepted_by) = (true, Some(accepted.by));
+            }
         }
+    }
+
+    fn is_given_up(&self, listed: &[Listed], history: &History) -> bool {
+        let Some((generation, index)) = self.links[history.tip()].accepted_by else { return false };
+        let went_on = |one: &History| listed[one.tip()].manifest.as_ref().is_ok_and(|tip| tip.until.index >= index);
+        let mut others =
+            self.all.iter().filter(|one| one.cluster == history.cluster && !self.links[one.tip()].is_accepted);
+        others.any(|one| one.generation == generation && (generation != history.generation || went_on(one)))
     }
 
     /// Decides which restores are unconfirmed, which of those ran beside their original, and which histories are replaced.
@@ -245,8 +263,8 @@ impl Histories {
             };
             let mut earlier = originals.iter().map(|original| &self.all[*original]);
             let is_side = beginning.is_some_and(|begun| earlier.any(|one| !one.is_side && went_on(one, &begun.after)));
+            let is_given_up = self.is_given_up(listed, &self.all[at]);
             let history = &mut self.all[at];
-            let is_given_up = self.links[history.tip()].is_accepted;
             (history.is_unconfirmed, history.is_side, history.is_given_up) =
                 (beginning.is_some(), is_side, is_given_up);
             for original in originals {
@@ -282,7 +300,7 @@ impl Histories {
 
     /// The times that one backup adds; `None`: it is not whole, or adds none.
     pub(crate) fn span(&self, listed: &[Listed], at: usize) -> Option<Span> {
-        let link = Some(self.links[at]).filter(|link| link.is_whole && !link.is_overtaken)?;
+        let link = Some(self.links[at]).filter(|link| link.is_whole && !link.is_misdated)?;
         let manifest = listed[at].manifest.as_ref().ok()?;
         let began_ms = self.of_backup(at)?.beginning.as_ref().map_or(0, |beginning| beginning.began_ms);
         let end_ms = manifest.end_ms();

@@ -38,6 +38,8 @@ pub(crate) struct Acceptance {
     pub(crate) last: String,
     /// The count that the admin confirmed.
     pub(crate) records: u64,
+    /// The generation and the last record of the server on which that was done.
+    pub(crate) by: (u64, u64),
 }
 
 /// What a marker says.
@@ -54,11 +56,14 @@ pub(crate) enum Statement {
     Vanished {
         backups: Vec<String>,
     },
-    /// A node has found damage while this backup was the newest. The node that makes the next one must avoid it.
+    /// A node has found damage. The node that makes the next backup must avoid it.
     Damaged {
-        after: String,
         at_ms: u64,
         text: String,
+    },
+    /// The damage that was found at this time is repaired, or a later backup has avoided it.
+    Repaired {
+        at_ms: u64,
     },
     /// The backups after this one may have the evidence of a legal hold. It says nothing of whom or what the hold is about.
     Hold {

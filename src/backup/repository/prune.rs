@@ -18,8 +18,8 @@ use super::{Contents, Histories, Listed, Repository, chain};
 use crate::limits::BACKUP_VANISHED_MAX;
 use crate::limits::{BACKUP_ORPHAN_HOURS, BACKUP_WORKERS_MAX};
 
-/// The names of the backups that were pruned without a server, one in each line.
-const PRUNED: &str = "markers/pruned.txt";
+/// The names of the backups that were pruned last, one in each line.
+pub(super) const PRUNED: &str = "markers/pruned.txt";
 
 /// Which backups stay.
 #[derive(Clone, Copy, Debug)]
@@ -70,20 +70,26 @@ impl Repository {
     pub fn prune(&self, options: &PruneOptions, watch: Watch<'_>) -> Result<PruneReport, BackupError> {
         let contents = Contents::read(self.place())?;
         let decisions = self.decide_alone(&contents.listed, &contents.histories, options);
-        let going = Vec::from_iter(decisions.iter().filter(|one| !one.keep).map(|one| one.name.clone()));
-        if !(going.is_empty() || options.dry_run || self.is_append_only()) {
-            let names = [self.pruned_by_owner(), going].concat();
-            let text = names[names.len().saturating_sub(BACKUP_VANISHED_MAX)..].join("\n");
-            // A full disk must not prevent pruning.
-            if let Err(error) = self.place().put(PRUNED, &mut text.as_bytes()) {
-                tracing::warn!(%error, "cannot record which backups are pruned; the server may report them as vanished");
-            }
-        }
+        self.note_pruned(&decisions, options);
         self.carry_out(&contents, (decisions, &|_| true), options, watch)
     }
 
-    /// The backups that were last pruned without a server, as far as the target tells.
-    pub(crate) fn pruned_by_owner(&self) -> Vec<String> {
+    /// Tells every node which backups go, so that none reports them as vanished.
+    fn note_pruned(&self, decisions: &[Decision], options: &PruneOptions) {
+        let going = Vec::from_iter(decisions.iter().filter(|one| !one.keep).map(|one| one.name.clone()));
+        if going.is_empty() || options.dry_run || self.is_append_only() {
+            return;
+        }
+        let names = [self.last_pruned(), going].concat();
+        let text = names[names.len().saturating_sub(BACKUP_VANISHED_MAX)..].join("\n");
+        // A full disk must not prevent pruning.
+        if let Err(error) = self.place().put(PRUNED, &mut text.as_bytes()) {
+            tracing::warn!(%error, "cannot record which backups are pruned");
+        }
+    }
+
+    /// The backups that were pruned last, as far as the target tells.
+    pub(crate) fn last_pruned(&self) -> Vec<String> {
         let bytes = self.place().read(PRUNED, BACKUP_VANISHED_MAX * 64).unwrap_or_default();
         String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect()
     }
@@ -104,7 +110,11 @@ impl Repository {
         let folders: HashSet<&str> = own.filter_map(|at| contents.histories.of_backup(at)?.folder.as_deref()).collect();
         // The original server may be about to use any other file.
         let is_ours = |path: &str| !is_unconfirmed || split_history(path).0.is_some_and(|id| folders.contains(id));
-        self.carry_out(contents, (self.decide_for(survey, options), &is_ours), options, watch)
+        let decisions = self.decide_for(survey, options);
+        if !is_unconfirmed {
+            self.note_pruned(&decisions, options);
+        }
+        self.carry_out(contents, (decisions, &is_ours), options, watch)
     }
 
     /// What [`prune`](Self::prune) does with each backup of a listing, if no admin has given up a history.

@@ -60,7 +60,7 @@ impl<'a> Choice<'a> {
         };
         let mut manifests = self.chain(holder)?;
         let is_too_new = |full: &Manifest| match moment {
-            Moment::Time(at_ms) => full.end_ms().max(full.last_ms()) > *at_ms,
+            Moment::Time(at_ms) => full.end_ms().max(full.until.at_ms) > *at_ms,
             Moment::Index(index) => full.snapshot.as_ref().is_some_and(|snapshot| snapshot.index > *index),
             Moment::Latest | Moment::Backup(_) => false,
         };
@@ -178,7 +178,7 @@ impl<'a> Choice<'a> {
         let main =
             self.histories.iter().filter(|one| one.cluster == preferred.cluster && one.is_side == preferred.is_side);
         let mut backups = Vec::from_iter(main.flat_map(|history| history.backups.iter().copied()));
-        backups.retain(|at| !self.contents.histories.links[*at].is_overtaken);
+        backups.retain(|at| !self.contents.histories.links[*at].is_misdated);
         let end = |at: usize| self.contents.manifest(at).map_or(0, Manifest::end_ms);
         backups.sort_by_key(|at| (end(*at), *at));
         let (earlier, later) = backups.split_at(backups.partition_point(|at| end(*at) <= at_ms));

@@ -171,14 +171,19 @@ fn digest(hex: &str) -> Option<Digest> {
 
 /// The last record that was made by `time_ms`, from the snapshot's on; `None` when there is none.
 fn last_before(source: &Source<'_>, (snapshot, time_ms): (u64, u64), dir: &Path) -> Result<Option<u64>, RestoreError> {
-    let (mut last, mut since_ms) = (None, 0);
+    let (mut last, mut since_ms, mut jump_ms) = (None, 0, None);
     for entry in oplog::dump(dir, snapshot)? {
         let entry = entry?;
-        if entry.unix_ms() <= time_ms {
-            (last, since_ms) = (Some(entry.index), entry.unix_ms());
-        } else if dated_ms(&entry).is_some_and(|at_ms| (since_ms..=time_ms).contains(&at_ms)) {
-            // A clock was ahead, and has been corrected. An earlier time than `since_ms` is from a clock that was behind.
-            last = Some(entry.index);
+        let log_ms = entry.unix_ms();
+        if log_ms <= time_ms {
+            (last, since_ms) = (Some(entry.index), log_ms);
+        } else {
+            // If a clock was ahead and has been corrected, the log's has jumped by as much. Otherwise one was behind.
+            let jump_ms = *jump_ms.get_or_insert(log_ms - since_ms);
+            if dated_ms(&entry).is_some_and(|at_ms| (since_ms..=time_ms).contains(&at_ms) && log_ms - at_ms <= jump_ms)
+            {
+                last = Some(entry.index);
+            }
         }
         if entry.index.is_multiple_of(4_096) {
             source.go_on()?;

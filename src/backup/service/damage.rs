@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::rows::BackupTarget;
 
 use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
@@ -15,26 +15,29 @@ use crate::repository::markers::Statement;
 use crate::repository::survey::{Survey, Verdict};
 use crate::{BackupError, Watch};
 
-/// In the scratch folder: the time of the last marker of damage that this node has acted on.
-const SEEN: &str = "damage-seen";
-
-fn note_seen(scratch: &Path, at_ms: u64) {
-    if let Err(error) = write_private(&scratch.join(SEEN), at_ms.to_string().as_bytes()) {
-        tracing::warn!(%error, "cannot record that the damage of a backup is known");
-    }
+fn is_repaired(survey: &Survey, at_ms: u64) -> bool {
+    survey.contents.statements().iter().any(|(_, statement)| **statement == Statement::Repaired { at_ms })
 }
 
-/// Takes over the damage that another node has found since the newest backup.
-fn learn(survey: &Survey, scratch: &Path) {
-    let Some(newest) = survey.with(Verdict::Own).next_back().map(|at| &survey.contents.listed[at].name) else { return };
-    let found = survey.contents.statements().into_iter().filter_map(|(_, statement)| match statement {
-        Statement::Damaged { after, at_ms, text } if after == newest => Some((*at_ms, text.clone())),
+/// The damage that the target's markers report, with the time at which each was found.
+fn unrepaired(survey: &Survey) -> Vec<(u64, String)> {
+    let own = survey.contents.statements().into_iter().filter(|(cluster, _)| *cluster == survey.server.cluster);
+    let found = own.filter_map(|(_, statement)| match statement {
+        Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    let is_new = |at_ms: u64| std::fs::read_to_string(scratch.join(SEEN)).ok() != Some(at_ms.to_string());
-    if let Some((at_ms, text)) = found.max().filter(|(at_ms, _)| is_new(*at_ms)) {
-        Damage { text, is_from_verify: true, ..Damage::default() }.write(scratch);
-        note_seen(scratch, at_ms);
+    found.filter(|_| !survey.is_unconfirmed()).collect()
+}
+
+/// Learns what other nodes have found or repaired, and what was found on a disk before it was away.
+pub(super) fn follow_markers(survey: &Survey, target: &BackupTarget, scratch: &Path) {
+    match (Damage::read(scratch).filter(|known| !known.is_avoided), unrepaired(survey).into_iter().max()) {
+        (None, Some((at_ms, text))) => Damage { text, is_from_verify: true, at_ms, ..Damage::default() }.write(scratch),
+        (Some(known), None) if is_repaired(survey, known.at_ms) => match target.append_only {
+            true => Damage { is_avoided: true, ..known }.write(scratch),
+            false => Damage::clear(scratch),
+        },
+        _ => {}
     }
 }
 
@@ -44,31 +47,39 @@ impl Work<'_> {
         let (JobKind::Verify { backup } | JobKind::Drill { backup }) = kind else { return };
         let (is_from_verify, text) = (matches!(kind, JobKind::Verify { .. }), ended.outcome.text.clone());
         if ended.outcome.code.as_ref().is_some_and(|code| code.starts_with("part_")) {
-            Damage { text: text.clone(), is_from_verify, ..Damage::default() }.write(&self.scratch);
-            self.tell_other_nodes(repository, text);
+            let at_ms = now_ms();
+            Damage { text: text.clone(), is_from_verify, at_ms, ..Damage::default() }.write(&self.scratch);
+            self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
         } else if ended.state == JobState::Done && backup.is_none() {
             if is_from_verify {
                 Inventory::note_damaged(&self.scratch, Vec::new());
             }
             if is_from_verify || Damage::read(&self.scratch).is_some_and(|damage| !damage.is_from_verify) {
+                self.mark_repaired(repository);
                 Damage::clear(&self.scratch);
             }
         }
     }
 
-    fn tell_other_nodes(&self, repository: &Repository, text: String) {
-        let newest = self.survey.with(Verdict::Own).next_back().filter(|_| !self.service.is_rehearsal());
-        let Some(after) = newest.map(|at| self.survey.contents.listed[at].name.clone()) else { return };
-        let at_ms = now_ms();
-        note_seen(&self.scratch, at_ms);
-        if let Err(error) = self.service.mark(repository, self.survey, Statement::Damaged { after, at_ms, text }) {
-            tracing::warn!(%error, target = self.target.name, "cannot tell the other nodes of a damaged backup");
+    fn tell_other_nodes(&self, repository: &Repository, statement: Statement) {
+        if self.service.is_rehearsal() || self.survey.is_unconfirmed() || self.survey.require_owner().is_err() {
+            return;
         }
+        if let Err(error) = self.service.mark(repository, self.survey, statement) {
+            tracing::warn!(%error, target = self.target.name, "cannot tell the other nodes about a damaged backup");
+        }
+    }
+
+    fn mark_repaired(&self, repository: &Repository) {
+        for (at_ms, _) in unrepaired(self.survey) {
+            self.tell_other_nodes(repository, Statement::Repaired { at_ms });
+        }
+        // The alarms are judged from what was read last.
+        drop(repository.contents(None));
     }
 
     /// Before a backup: lists all damage for the run, if some was found, and says whether the newest backup is affected.
     pub(super) fn find_damage(&self, repository: &Repository, watch: Watch<'_>) -> Result<bool, BackupError> {
-        learn(self.survey, &self.scratch);
         let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return Ok(false) };
         let report = repository.verify(None, watch)?;
         Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), ..damage }
@@ -79,8 +90,9 @@ impl Work<'_> {
 
     /// After a backup that has avoided the damage: finds the older backups that it has not repaired.
     pub(super) fn settle_damage(&self, repository: &Repository, watch: Watch<'_>) {
-        let Some(damage) = Damage::read(&self.scratch) else { return };
+        let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return };
         if self.target.append_only {
+            self.mark_repaired(repository);
             // Nothing can be replaced there, so the older backups stay damaged.
             return Damage { is_avoided: true, ..damage }.write(&self.scratch);
         }
@@ -92,6 +104,7 @@ impl Work<'_> {
             damaged.extend(own.filter(|name| !report.good.contains(name)));
         }
         Inventory::note_damaged(&self.scratch, damaged);
+        self.mark_repaired(repository);
         Damage::clear(&self.scratch);
     }
 }

@@ -8,13 +8,13 @@ use holdfast_core::view::ViewError;
 use tokio_util::sync::CancellationToken;
 
 use super::inventory::Inventory;
-use super::{BackupService, ServiceError, look, mounted, status, work};
+use super::{BackupService, ServiceError, damage, look, mounted, status, work};
 use crate::BackupError;
 use crate::job::unreadable;
-use crate::repository::histories::restore_beginning;
+use crate::repository::histories::{generation, restore_beginning};
 use crate::repository::markers::{Acceptance, Marker, Statement};
 use crate::repository::survey::{Loss, LossKind, Server, Survey};
-use crate::repository::{Cache, Contents, Keep, PruneOptions, Repository};
+use crate::repository::{Cache, Contents, Keep, Policy, PruneOptions, Repository};
 
 fn refused(code: &'static str, text: impl Into<String>) -> ServiceError {
     ServiceError::Refused { code, text: text.into() }
@@ -63,14 +63,16 @@ impl BackupService {
     pub(super) fn observe(&self, target: &BackupTarget, repository: &Repository, survey: &Survey) -> Inventory {
         let scratch = self.scratch(&target.name);
         survey.remember(&scratch, None);
+        damage::follow_markers(survey, target, &scratch);
         if let Err(error) = self.protect(repository, survey) {
             tracing::warn!(%error, target = target.name, "cannot pin a last copy, or mark this server as the replacement");
         }
         let retention = self.settings().ok().and_then(|settings| settings.retention).unwrap_or_default();
         let keep =
             work::what_stays(target, retention).filter(|keep| !target.append_only || matches!(keep, Keep::Days(_)));
-        let rules = keep.map(|keep| self.prune_options(keep, true));
-        Inventory::update(&scratch, (target, repository), survey, rules.as_ref())
+        let rules =
+            self.prune_options(keep.unwrap_or(Keep::Counts(Policy { last: u32::MAX, ..Policy::default() })), true);
+        Inventory::update(&scratch, (target, repository), survey, &rules)
     }
 
     pub(super) fn prune_options(&self, keep: Keep, dry_run: bool) -> PruneOptions {
@@ -162,7 +164,8 @@ impl BackupService {
                 return Err(refused("loss_has_hold", text));
             }
             let [first, last] = [loss.first, loss.last].map(|at| survey.contents.listed[at].name.clone());
-            let accepted = Acceptance { folder: of.folder.clone(), generation: of.generation, first, last, records };
+            let (folder, by) = (of.folder.clone(), (generation(survey.server.applied.epoch), survey.server.applied.index));
+            let accepted = Acceptance { folder, generation: of.generation, first, last, records, by };
             service.mark(repository, survey, Statement::Accepted(accepted))
         })
         .await?;

@@ -5,14 +5,13 @@ use std::path::Path;
 
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::rows::{BackupPlace, BackupTarget};
-use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use crate::limits::{BACKUP_REMEMBERED_MAX, BACKUP_VANISHED_MAX};
 use crate::manifest::{BackupKind, recipients_tag, time_of};
 use crate::repository::markers::Statement;
 use crate::repository::survey::{Loss, LossKind, Survey, Verdict};
-use crate::repository::{Candidate, Keep, Place, Policy, PruneOptions, Repository};
+use crate::repository::{Candidate, Place, PruneOptions, Repository};
 use crate::target::TargetError;
 
 const FILE: &str = "inventory.json";
@@ -125,26 +124,20 @@ impl Inventory {
         write_private(&scratch.join(FILE), &serde_json::to_vec(self)?)
     }
 
-    /// Compares a new listing with the last one, and stores the result. `rules` say what pruning may have removed; `None`: the server
-    /// has no rule, so only what the storage's owner has pruned may be gone.
+    /// Compares a new listing with the last one, and stores the result. `rules` say what pruning may have removed without a note.
     pub(super) fn update(
         scratch: &Path,
         (target, repository): (&BackupTarget, &Repository),
         survey: &Survey,
-        rules: Option<&PruneOptions>,
+        rules: &PruneOptions,
     ) -> Self {
         let before = Self::read(scratch);
         let mut now = before.clone();
-        now.compare(Disk::of(medium(target), survey), survey, |disk| match rules {
-            Some(rules) => disk.missed(survey, rules),
-            None => {
-                let keep = Keep::Counts(Policy { last: u32::MAX, ..Policy::default() });
-                let mut missed =
-                    disk.missed(survey, &PruneOptions { keep, zone: TimeZone::UTC, now_ms: 0, dry_run: true });
-                let pruned = if missed.is_empty() { Vec::new() } else { repository.pruned_by_owner() };
-                missed.retain(|name| !pruned.contains(name));
-                missed
-            }
+        now.compare(Disk::of(medium(target), survey), survey, |disk| {
+            let mut missed = disk.missed(survey, rules);
+            let pruned = if missed.is_empty() { Vec::new() } else { repository.last_pruned() };
+            missed.retain(|name| !pruned.contains(name) || disk.guarded.contains(name));
+            missed
         });
         now.keys_since = before.keys_since(survey);
         let drilled = survey.with(Verdict::Own).filter(|at| survey.contents.listed[*at].drilled);
