@@ -13,7 +13,9 @@ pub(crate) const BACKUP_MARKER_BYTES_MAX: usize = 256 << 10;
 /// Vanished backups that are named and counted.
 pub(crate) const BACKUP_VANISHED_MAX: usize = 1_000;
 /// Ends of histories that a node remembers for each target: one or two for each rotated disk.
-pub(crate) const BACKUP_REMEMBERED_MAX: usize = 256;
+pub(crate) const BACKUP_REMEMBERED_MAX: usize = 1_024;
+/// How many of them may be of one history that has ended.
+pub(crate) const BACKUP_REMEMBERED_PAST: usize = 64;
 /// By how much the clocks of two machines may differ before one of them counts as wrong.
 pub(crate) const BACKUP_CLOCK_SLACK_MS: u64 = 600_000;
 /// Stored files whose presence an incremental backup checks. A full one checks all.

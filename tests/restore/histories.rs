@@ -320,6 +320,7 @@ async fn vanished_backups_and_a_failed_drill_stay_alarms_after_a_new_backup() {
     std::fs::write(&chunk, bytes).unwrap();
     refused(&office.server, "backup drill disk").await;
     office.back_up(false).await;
+    run(&office.server, "backup prune disk").await;
     assert_eq!(office.alarms().await, ["drill_failed"]);
     run(&office.server, "backup drill disk").await;
     assert_eq!(office.alarms().await, [""; 0]);
@@ -513,6 +514,7 @@ async fn a_failed_drill_is_an_alarm_when_the_target_does_not_take_its_report() {
     assert!(refused(&office.server, "backup drill disk").await.contains("could not be stored"));
     std::fs::remove_file(drills).unwrap();
     office.back_up(false).await;
+    run(&office.server, "backup prune disk").await;
     assert_eq!(office.alarms().await, ["drill_failed"]);
     run(&office.server, "backup drill disk").await;
     assert_eq!(office.alarms().await, [""; 0]);
@@ -670,4 +672,23 @@ async fn a_history_whose_end_was_given_up_is_the_default_until_the_server_has_an
     office.snapshot(true).await;
     run(&office.server, &accept(&office.history("lost").await)).await;
     assert!(office.restored(&[]).await.unwrap().contains(&"kept".to_owned()));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_older_backups_of_a_replaced_history_stay_the_servers_own_when_its_newest_is_pruned() {
+    let mut office = Office::open().await;
+    let old = office.back_up(true).await;
+    run(&office.server, &format!("backup pin disk {old}")).await;
+    for _ in 0..2 {
+        office.say("more").await;
+        office.back_up(true).await;
+        run(&office.server, "backup prune disk").await;
+    }
+    office.go_back(&["--replace-original"]).await;
+    office.back_up(false).await;
+    run(&office.server, "backup prune disk").await;
+    // As on a node that joins later.
+    std::fs::remove_file(office.server.data().join("backup/targets/disk/remembered.json")).unwrap();
+    office.back_up(true).await;
+    assert_eq!((office.alarms().await, &office.history("past").await["newest"]), (vec![], &json!(old)));
 }

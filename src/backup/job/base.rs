@@ -12,7 +12,7 @@ use super::claim::Claim;
 use super::{Job, Source};
 use crate::error::BackupError;
 use crate::manifest::{BackupKind, HISTORIES, Manifest, ManifestError, Previous, time_of};
-use crate::repository::markers::Beginning;
+use crate::repository::markers::{Beginning, Parent};
 use crate::repository::survey::{Survey, Verdict};
 use crate::repository::{Contents, Repository, chain};
 
@@ -117,7 +117,11 @@ impl Base {
         let began_ms = survey.began_ms(by_restore).unwrap_or_else(now_ms);
         self.after = self.after.take().max(Some(after.clone()));
         self.folder = Some(history.clone());
-        self.beginning = Some(Beginning { history, restore: server.restore, by_restore, began_ms, after });
+        let parent = self.newest().and_then(|backup| {
+            let of = contents.histories.of_backup(contents.find(backup)?)?;
+            Some(Parent { backup: backup.to_owned(), folder: of.folder.clone(), generation: of.generation })
+        });
+        self.beginning = Some(Beginning { history, restore: server.restore, by_restore, began_ms, after, parent });
         Ok(())
     }
 

@@ -84,6 +84,8 @@ pub(crate) struct Link {
     accepted_by: Option<(u64, u64)>,
     /// It was made with a wrong clock. The next backup covers its times.
     pub(crate) is_misdated: bool,
+    /// It ends before all backups that it continues, so its clock or theirs was wrong.
+    is_rewound: bool,
     /// The end of the backup whose times it continues, in Unix milliseconds.
     follows_ms: Option<u64>,
 }
@@ -162,6 +164,13 @@ impl Histories {
         self.all[history].backups.push(at);
         let ancestor = ancestor.map(|(found, _)| found);
         self.links[at] = Link { history: Some(history), ancestor, is_joined, is_whole, ..Link::default() };
+        if manifest.end_ms() >= manifest.until.at_ms {
+            // The clock agrees with the log's again, so it was behind meanwhile.
+            let mut later = at;
+            while let Some(before) = self.links[later].ancestor.filter(|before| self.links[*before].is_rewound) {
+                (self.links[before].is_misdated, later) = (true, before);
+            }
+        }
         self.follow_in_time(listed, at, manifest.end_ms());
     }
 
@@ -171,7 +180,10 @@ impl Histories {
         let joined = |at: &usize| self.links[*at].ancestor.filter(|_| self.links[*at].is_joined);
         let end = |at: usize| listed[at].manifest.as_ref().map_or(0, Manifest::end_ms);
         let earlier = || std::iter::successors(joined(&at), joined).filter(|before| !self.links[*before].is_misdated);
-        let Some(found) = earlier().find(|before| end(*before) <= end_ms) else { return };
+        let Some(found) = earlier().find(|before| end(*before) <= end_ms) else {
+            self.links[at].is_rewound = joined(&at).is_some();
+            return;
+        };
         let between = Vec::from_iter(earlier().take_while(|before| *before != found));
         if let Some((last, first)) = between.first().zip(between.last())
             && end(*first) - end(found) < end(*last) - end_ms
@@ -180,7 +192,7 @@ impl Histories {
             return;
         }
         between.into_iter().for_each(|ahead| self.links[ahead].is_misdated = true);
-        self.links[at].follows_ms = Some(end(found));
+        (self.links[at].follows_ms, self.links[at].is_rewound) = (Some(end(found)), self.links[found].is_rewound);
     }
 
     fn begin(&mut self, manifest: &Manifest, folder: Option<String>, generation: u64) -> usize {

@@ -23,6 +23,16 @@ pub(crate) struct Beginning {
     pub(crate) began_ms: u64,
     /// The installation's newest backup before its first.
     pub(crate) after: String,
+    /// The newest backup in its past, which pruning may remove before older ones.
+    pub(crate) parent: Option<Parent>,
+}
+
+/// A backup, with the folder and the generation of its history.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Parent {
+    pub(crate) backup: String,
+    pub(crate) folder: Option<String>,
+    pub(crate) generation: u64,
 }
 
 /// An admin has given up the records that only these backups have.

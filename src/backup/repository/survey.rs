@@ -17,12 +17,12 @@ use holdfast_store::projection::{Applied, Projection};
 use serde::{Deserialize, Serialize};
 
 use super::histories::{History, generation, restore_beginning};
-use super::markers::Statement;
+use super::markers::{Parent, Statement};
 use super::{Contents, drills};
 use crate::BackupError;
 use crate::clock::record_ms;
 use crate::drill::DrillReport;
-use crate::limits::BACKUP_REMEMBERED_MAX;
+use crate::limits::{BACKUP_REMEMBERED_MAX, BACKUP_REMEMBERED_PAST};
 use crate::manifest::Manifest;
 use crate::restore::loss::{first_later, first_record_after};
 
@@ -174,6 +174,22 @@ impl Survey {
             && history.beginning.as_ref().is_some_and(|beginning| beginning.restore != self.server.restore)
     }
 
+    /// Whether one of the server's histories began with this backup or a later one of its history.
+    fn is_before_own_history(&self, history: &History, backup: &str) -> bool {
+        let all = &self.contents.histories.all;
+        let is_meant = |one: &History, parent: &Parent| {
+            (&one.cluster, &one.folder, one.generation) == (&history.cluster, &parent.folder, parent.generation)
+        };
+        let is_child = |child: &History| {
+            let parent = child.beginning.as_ref().and_then(|beginning| beginning.parent.as_ref());
+            // Version 0.3 has mixed histories in one folder.
+            parent.is_some_and(|parent| {
+                *backup <= *parent.backup && all.iter().all(|one| is_meant(one, parent) == (one.id == history.id))
+            }) && child.backups.iter().any(|at| self.verdicts[*at] == Verdict::Own)
+        };
+        all.iter().any(is_child)
+    }
+
     fn judge(&self, at: usize, manifest: &Manifest) -> Verdict {
         let (server, until, name) = (&self.server, &manifest.until, &self.contents.listed[at].name);
         if manifest.cluster != server.cluster {
@@ -205,6 +221,10 @@ impl Survey {
             return Verdict::Lacking;
         }
         if self.remembered.own.iter().any(|(own, chain)| own == name && *chain == until.chain) {
+            return Verdict::Own;
+        }
+        if history.is_some_and(|history| self.is_before_own_history(history, name)) && !self.contents.has_guard_pin(at)
+        {
             return Verdict::Own;
         }
         // What a spare machine wrote is nobody else's, unless a later backup there is.
@@ -263,9 +283,12 @@ impl Survey {
         // What is not listed here may be on another disk.
         now.own.retain(|(name, _)| contents.find(name).is_none());
         now.lost.retain(|(name, _)| contents.find(name).is_none());
+        let current = self.current().map(History::tip);
         for history in &contents.histories.all {
-            let newest = history.backups.iter().rfind(|at| self.verdicts[**at] == Verdict::Own);
-            let newest = newest.and_then(|at| contents.manifest(*at));
+            // Pruning may remove the newest backups of a history that has ended.
+            let count = if current == Some(history.tip()) { 1 } else { BACKUP_REMEMBERED_PAST };
+            let own = history.backups.iter().rev().filter(|at| self.verdicts[**at] == Verdict::Own);
+            let newest = own.take(count).filter_map(|at| contents.manifest(*at));
             now.own.extend(newest.map(|manifest| (manifest.name(), manifest.until.chain.clone())));
         }
         now.own.extend(made.map(|manifest| (manifest.name(), manifest.until.chain.clone())));

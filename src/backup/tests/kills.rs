@@ -175,7 +175,8 @@ fn on_an_append_only_target_it_is_said_what_may_go_and_who_runs_the_storage_take
     let done = prune_by(&rig.repository, Keep::Days(30), (31, false)).unwrap();
     assert!(done.done && done.parts == late.parts);
     all_good(&rig, 1, "what is left restores");
-    assert_eq!(files_below(&rig.place()).len(), before.len() - late.parts.len() - 2);
+    assert_eq!(files_below(&rig.place()).len(), before.len() - late.parts.len() - 2 + 1);
+    assert_eq!(rig.repository.last_pruned().len(), 2);
 }
 
 #[test]
