@@ -499,6 +499,9 @@ async fn a_hold_that_was_rolled_back_is_named_and_must_be_placed_again() {
     run(&office.server, &place).await;
     run(&office.server, &accept).await;
     office.back_up(true).await;
+    // The new hold is lost as well.
+    office.snapshot(true).await;
+    office.back_up(true).await;
     run(&office.server, &format!("backup prune --from {} --keep-last 1", office.folder().display())).await;
     assert!(office.keeps(&last).await);
 }
@@ -691,4 +694,21 @@ async fn the_older_backups_of_a_replaced_history_stay_the_servers_own_when_its_n
     std::fs::remove_file(office.server.data().join("backup/targets/disk/remembered.json")).unwrap();
     office.back_up(true).await;
     assert_eq!((office.alarms().await, &office.history("past").await["newest"]), (vec![], &json!(old)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_server_avoids_the_damage_that_the_original_has_found() {
+    let mut office = Office::open().await;
+    let last = office.back_up(true).await;
+    let spare = office.place.path().join("spare");
+    restore(&office.folder(), &spare).argument("--backup").argument(&last).run().await.expect(0);
+    for folder in office.folder().join("snapshots").read_dir().unwrap() {
+        std::fs::write(folder.unwrap().path().join("000001.zst"), "damaged").unwrap();
+    }
+    refused(&office.server, "backup verify disk").await;
+    office.server.stop().await;
+    let server = Server::start(options().data(&spare)).await;
+    run(&server, "backup now").await;
+    assert!(office.sign_in(&server).await.finding("backup_damaged").await.is_some());
+    assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
 }

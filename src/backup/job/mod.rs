@@ -149,7 +149,8 @@ pub struct Made {
 pub fn run(source: &Source, repository: &Repository, job: &Job, watch: Watch<'_>) -> Result<Outcome, BackupError> {
     create_private_dir(&source.scratch).map_err(BackupError::io("create", &source.scratch))?;
     let contents = repository.contents(Some(&Cache::open(&source.scratch)?))?;
-    let server = Server::new(&source.facts.cluster, &source.projection, &source.log).map_err(unreadable)?;
+    let (cluster, node) = (&source.facts.cluster, source.facts.node);
+    let server = Server::new((cluster, node), &source.projection, &source.log).map_err(unreadable)?;
     run_after(source, (repository, &Survey::new(contents, server, &source.scratch)), job, watch)
 }
 

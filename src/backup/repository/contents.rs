@@ -10,7 +10,6 @@ use parking_lot::Mutex;
 
 use super::histories::Histories;
 use super::markers::{self, Marker, Statement};
-use super::prune::PRUNED;
 use super::{Cache, Drill, Listed, Place, drills};
 use crate::limits::{
     BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_MARKER_BYTES_MAX, BACKUP_WORKERS_MAX,
@@ -217,7 +216,7 @@ fn fetch_markers(
             Err(error) => Err(error),
         }
     };
-    place.list(markers::FOLDER)?.into_iter().filter(|file| file.path != PRUNED).map(fetch).collect()
+    place.list(markers::FOLDER)?.into_iter().map(fetch).collect()
 }
 
 impl Contents {

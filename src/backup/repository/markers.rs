@@ -48,7 +48,7 @@ pub(crate) struct Acceptance {
     pub(crate) last: String,
     /// The count that the admin confirmed.
     pub(crate) records: u64,
-    /// The generation and the last record of the server on which that was done.
+    /// The generation of the server on which that was done, and a record that its own history has, or will have.
     pub(crate) by: (u64, u64),
 }
 
@@ -71,7 +71,7 @@ pub(crate) enum Statement {
         at_ms: u64,
         text: String,
     },
-    /// The damage that was found at this time is repaired, or a later backup has avoided it.
+    /// The damage that was found at this time is repaired, or no later backup can depend on it.
     Repaired {
         at_ms: u64,
     },

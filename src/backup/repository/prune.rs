@@ -18,8 +18,8 @@ use super::{Contents, Histories, Listed, Repository, chain};
 use crate::limits::BACKUP_VANISHED_MAX;
 use crate::limits::{BACKUP_ORPHAN_HOURS, BACKUP_WORKERS_MAX};
 
-/// The names of the backups that were pruned last, one in each line.
-pub(super) const PRUNED: &str = "markers/pruned.txt";
+/// The names of the backups that were pruned last, one in each line. In no folder, which the storage's owner would create as another user.
+const PRUNED: &str = "pruned.txt";
 
 /// Which backups stay.
 #[derive(Clone, Copy, Debug)]
@@ -71,7 +71,7 @@ impl Repository {
         let contents = Contents::read(self.place())?;
         let decisions = self.decide_alone(&contents.listed, &contents.histories, options);
         self.note_pruned(&decisions, options);
-        self.carry_out(&contents, (decisions, &|_| true), options, watch)
+        self.carry_out(&contents, decisions, |_| true, options, watch)
     }
 
     /// Tells every node which backups go, so that none reports them as vanished.
@@ -114,7 +114,7 @@ impl Repository {
         if !is_unconfirmed {
             self.note_pruned(&decisions, options);
         }
-        self.carry_out(contents, (decisions, &is_ours), options, watch)
+        self.carry_out(contents, decisions, is_ours, options, watch)
     }
 
     /// What [`prune`](Self::prune) does with each backup of a listing, if no admin has given up a history.
@@ -126,7 +126,8 @@ impl Repository {
     fn carry_out(
         &self,
         contents: &Contents,
-        (decisions, may_remove): (Vec<Decision>, &dyn Fn(&str) -> bool),
+        decisions: Vec<Decision>,
+        may_remove: impl Fn(&str) -> bool,
         options: &PruneOptions,
         watch: Watch<'_>,
     ) -> Result<PruneReport, BackupError> {

@@ -31,6 +31,7 @@ use crate::restore::loss::{first_later, first_record_after};
 pub(crate) struct Server {
     /// The installation, in hex.
     pub(crate) cluster: String,
+    pub(crate) node: u16,
     pub(crate) log: LogReader,
     pub(crate) applied: Applied,
     /// The ID of its last restore; 0: none.
@@ -45,9 +46,14 @@ pub(crate) struct Server {
 
 impl Server {
     /// A server that does not lead, and whose restore no admin has confirmed.
-    pub(crate) fn new(cluster: &[u8; 16], state: &Projection, log: &LogReader) -> Result<Self, ViewError> {
+    pub(crate) fn new(
+        (cluster, node): (&[u8; 16], u16),
+        state: &Projection,
+        log: &LogReader,
+    ) -> Result<Self, ViewError> {
         Ok(Self {
             cluster: HEXLOWER.encode(cluster),
+            node,
             log: log.clone(),
             applied: state.applied(),
             restore: state.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id),
@@ -129,6 +135,8 @@ pub(crate) struct Survey {
     pub(crate) losses: Vec<Loss>,
     /// A failed drill whose report the target did not take.
     pub(crate) unstored_drill: Option<DrillReport>,
+    /// A loss that is not accepted has a legal hold.
+    lacks_hold: bool,
     remembered: Remembered,
     lineage: OnceLock<Lineage>,
 }
@@ -143,6 +151,7 @@ impl Survey {
             verdicts,
             losses: Vec::new(),
             unstored_drill: drills::unstored(scratch),
+            lacks_hold: false,
             remembered,
             lineage: OnceLock::new(),
         };
@@ -157,6 +166,7 @@ impl Survey {
             }
         }
         survey.losses = contents.histories.all.iter().flat_map(|history| survey.losses_in(history)).collect();
+        survey.lacks_hold = survey.losses.iter().any(|loss| !loss.is_accepted && survey.holds_lacking(loss) > 0);
         survey
     }
 
@@ -235,7 +245,9 @@ impl Survey {
         // Nothing shows where a doubtful history left the server's, so the doubt reaches back to the last proven backup.
         let next = history.and_then(|history| history.backups.get(history.backups.partition_point(|one| *one <= at)));
         let precedes_doubt = next.is_some_and(|next| self.verdicts[*next] == Verdict::Unproven);
-        let is_unproven = is_tip || precedes_doubt || self.contents.has_guard_pin(at);
+        // A follower that was filled from a snapshot has seen no earlier backup. The leader pins what it cannot prove.
+        let is_left_to_leader = !server.leads && epoch.is_some() && manifest.node != server.node;
+        let is_unproven = is_tip && !is_left_to_leader || precedes_doubt || self.contents.has_guard_pin(at);
         if is_unproven { Verdict::Unproven } else { Verdict::Own }
     }
 
@@ -401,9 +413,14 @@ impl Survey {
         (loss.first..=loss.last).contains(&at) && links[at].history == links[loss.last].history
     }
 
+    /// Whether a legal hold is in force on the server, or was lost with its records.
+    pub(crate) fn has_hold(&self) -> bool {
+        self.lacks_hold || self.server.has_hold()
+    }
+
     /// Whether a backup stays because it may be the last copy of something.
     pub(crate) fn is_guarded(&self, at: usize) -> bool {
-        let is_released = self.contents.histories.links[at].is_accepted && !self.server.has_hold();
+        let is_released = self.contents.histories.links[at].is_accepted && !self.has_hold();
         matches!(self.verdicts[at], Verdict::Lacking | Verdict::Unproven) && !is_released
     }
 }

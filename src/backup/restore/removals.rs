@@ -73,7 +73,7 @@ impl Listed {
 
     /// Counts the restored state before `commands` are applied. `None` if they can remove nothing, which saves reading every message.
     pub(super) fn tally(&self, view: &dyn View, commands: &[Command]) -> Result<Option<Tally>, ViewError> {
-        let may_remove = !commands.is_empty() && !(self.erased.is_empty() && self.floors_ms.is_empty());
+        let may_remove = !(commands.is_empty() || self.erased.is_empty() && self.floors_ms.is_empty());
         may_remove.then(|| Tally::of(view)).transpose()
     }
 }

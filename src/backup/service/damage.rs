@@ -4,7 +4,6 @@
 use std::path::Path;
 
 use holdfast_base::clock::now_ms;
-use holdfast_core::rows::BackupTarget;
 
 use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
@@ -26,17 +25,18 @@ fn unrepaired(survey: &Survey) -> Vec<(u64, String)> {
         Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    found.filter(|_| !survey.is_unconfirmed()).collect()
+    found.collect()
 }
 
 /// Learns what other nodes have found or repaired, and what was found on a disk before it was away.
-pub(super) fn follow_markers(survey: &Survey, target: &BackupTarget, scratch: &Path) {
-    match (Damage::read(scratch).filter(|known| !known.is_avoided), unrepaired(survey).into_iter().max()) {
-        (None, Some((at_ms, text))) => Damage { text, is_from_verify: true, at_ms, ..Damage::default() }.write(scratch),
-        (Some(known), None) if is_repaired(survey, known.at_ms) => match target.append_only {
-            true => Damage { is_avoided: true, ..known }.write(scratch),
-            false => Damage::clear(scratch),
-        },
+pub(super) fn follow_markers(survey: &Survey, scratch: &Path) {
+    let known = Damage::read(scratch);
+    let is_new = |at_ms: u64| known.as_ref().is_none_or(|known| known.is_avoided && known.at_ms < at_ms);
+    match unrepaired(survey).into_iter().max() {
+        Some((at_ms, text)) if is_new(at_ms) => {
+            Damage { text, is_from_verify: true, at_ms, ..Damage::default() }.write(scratch);
+        }
+        None if known.as_ref().is_some_and(|known| is_repaired(survey, known.at_ms)) => Damage::clear(scratch),
         _ => {}
     }
 }
@@ -62,7 +62,7 @@ impl Work<'_> {
     }
 
     fn tell_other_nodes(&self, repository: &Repository, statement: Statement) {
-        if self.service.is_rehearsal() || self.survey.is_unconfirmed() || self.survey.require_owner().is_err() {
+        if self.service.is_rehearsal() || self.survey.require_owner().is_err() {
             return;
         }
         if let Err(error) = self.service.mark(repository, self.survey, statement) {
@@ -92,14 +92,17 @@ impl Work<'_> {
     pub(super) fn settle_damage(&self, repository: &Repository, watch: Watch<'_>) {
         let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return };
         if self.target.append_only {
-            self.mark_repaired(repository);
-            // Nothing can be replaced there, so the older backups stay damaged.
+            // Nothing can be replaced there, so the older backups stay damaged, and each node has to learn which files to avoid.
             return Damage { is_avoided: true, ..damage }.write(&self.scratch);
         }
         let mut damaged = Vec::new();
         if !damage.paths.is_empty() {
             // Otherwise the alarm stays, and the next backup tries again.
             let Ok(report) = repository.verify(None, watch) else { return };
+            if self.survey.is_unconfirmed() && !report.findings.is_empty() {
+                // The original server has yet to avoid it.
+                return Damage { is_avoided: true, ..damage }.write(&self.scratch);
+            }
             let own = self.survey.with(Verdict::Own).map(|at| self.survey.contents.listed[at].name.clone());
             damaged.extend(own.filter(|name| !report.good.contains(name)));
         }

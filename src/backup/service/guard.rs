@@ -35,7 +35,7 @@ impl BackupService {
 
     fn server(&self) -> Result<Server, ViewError> {
         let (options, node) = (&self.0.options, &self.0.options.node);
-        let server = Server::new(&options.cluster, node.projection(), node.log())?;
+        let server = Server::new((&options.cluster, options.member), node.projection(), node.log())?;
         let is_replacement = restore_purpose::is_replacement(&options.data, server.restore);
         Ok(Server { is_replacement, leads: node.leads() && node.serves(), ..server })
     }
@@ -63,7 +63,7 @@ impl BackupService {
     pub(super) fn observe(&self, target: &BackupTarget, repository: &Repository, survey: &Survey) -> Inventory {
         let scratch = self.scratch(&target.name);
         survey.remember(&scratch, None);
-        damage::follow_markers(survey, target, &scratch);
+        damage::follow_markers(survey, &scratch);
         if let Err(error) = self.protect(repository, survey) {
             tracing::warn!(%error, target = target.name, "cannot pin a last copy, or mark this server as the replacement");
         }
@@ -164,7 +164,9 @@ impl BackupService {
                 return Err(refused("loss_has_hold", text));
             }
             let [first, last] = [loss.first, loss.last].map(|at| survey.contents.listed[at].name.clone());
-            let (folder, by) = (of.folder.clone(), (generation(survey.server.applied.epoch), survey.server.applied.index));
+            let own = survey.current().and_then(|history| survey.contents.manifest(history.tip()));
+            let (folder, applied) = (of.folder.clone(), survey.server.applied);
+            let by = (generation(applied.epoch), own.map_or(applied.index, |tip| tip.until.index));
             let accepted = Acceptance { folder, generation: of.generation, first, last, records, by };
             service.mark(repository, survey, Statement::Accepted(accepted))
         })

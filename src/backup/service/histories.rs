@@ -90,7 +90,7 @@ impl HistorySummary {
                 (_, Verdict::Foreign) => Relation::Foreign,
                 (None, _) => Relation::Past,
                 (Some(loss), _) => match loss.kind {
-                    _ if loss.is_accepted && survey.server.has_hold() => Relation::Held,
+                    _ if loss.is_accepted && survey.has_hold() => Relation::Held,
                     _ if loss.is_accepted => Relation::Accepted,
                     LossKind::Lost => Relation::Lost,
                     LossKind::Unproven => Relation::Unproven,

@@ -203,7 +203,7 @@ impl Inventory {
         for (_, statement) in survey.contents.statements() {
             let accepted = match statement {
                 Statement::Vanished { backups } => backups,
-                Statement::Accepted(accepted) if !survey.server.has_hold() => std::slice::from_ref(&accepted.last),
+                Statement::Accepted(accepted) if !survey.has_hold() => std::slice::from_ref(&accepted.last),
                 _ => continue,
             };
             for names in [&mut self.vanished, &mut self.incomplete, &mut self.damaged] {

@@ -266,7 +266,15 @@ pub fn pruned(report: &PruneReport) -> JobOutcome {
 
 fn verify(repository: &Repository, backup: Option<&str>, watch: Watch<'_>) -> Result<Ended, BackupError> {
     let names = backup.map(|name| vec![name.to_owned()]);
-    let outcome = verified(&repository.verify(names.as_deref(), watch)?);
+    let mut report = repository.verify(names.as_deref(), watch)?;
+    if !report.findings.is_empty() {
+        // Another node may have pruned meanwhile.
+        let contents = repository.contents(None)?;
+        if report.backups.iter().any(|name| contents.find(name).is_none()) {
+            report = repository.verify(names.as_deref(), watch)?;
+        }
+    }
+    let outcome = verified(&report);
     let state = if outcome.code.is_some() { JobState::Failed } else { JobState::Done };
     Ok(Ended { state, ..Ended::done(outcome) })
 }

@@ -30,7 +30,7 @@ impl Rig {
 
     fn survey(&self) -> Survey {
         let Source { facts, projection, log, scratch, .. } = &self.source;
-        let server = Server { leads: true, ..Server::new(&facts.cluster, projection, log).unwrap() };
+        let server = Server { leads: true, ..Server::new((&facts.cluster, facts.node), projection, log).unwrap() };
         Survey::new(self.repository.contents(None).unwrap(), server, scratch)
     }
 
