@@ -62,11 +62,16 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
     })
 }
 
+/// What to do about damage that was found without the server.
+pub(super) const DAMAGE_ADVICE: &str =
+    "Run `holdfast backup verify TARGET` on the server. Until then, its new backups may reuse the damaged files.";
+
 fn text(report: &DrillReport) -> String {
     if let Some(failure) = &report.failure {
         let backup =
             if report.backup.is_empty() { "The newest backup".to_owned() } else { format!("Backup {}", report.backup) };
-        return format!("{backup} does NOT restore: {} ({})\n", failure.text, failure.code);
+        let advice = if failure.code.starts_with("part_") { format!("{DAMAGE_ADVICE}\n") } else { String::new() };
+        return format!("{backup} does NOT restore: {} ({})\n{advice}", failure.text, failure.code);
     }
     let counts = &report.counts;
     let live = match report.live {

@@ -712,3 +712,28 @@ async fn a_restored_server_avoids_the_damage_that_the_original_has_found() {
     assert!(office.sign_in(&server).await.finding("backup_damaged").await.is_some());
     assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_standby_of_a_pair_that_was_rolled_back_goes_on_making_backups() {
+    let pair = PairOptions::alone();
+    let mut office = Office::open_with(pair.server(0)).await;
+    let mut standby = join(&office.server, pair.server(1)).await;
+    let (active, image) = (office.server.data().to_owned(), office.place.path().join("standby"));
+    let is_protected = async || (pair_status(&active).await?["protected"] == true).then_some(());
+    until("it is filled", is_protected).await;
+    for (put_back, count) in [(false, 40), (true, 1)] {
+        standby.stop().await;
+        office.server.stop().await;
+        for (data, image) in [(active.as_path(), &office.place.path().join("image")), (standby.data(), &image)] {
+            if put_back { copy(image, data) } else { copy(data, image) }
+        }
+        office.server.start_again().await;
+        standby.start_again().await;
+        until("it is a pair again", is_protected).await;
+        office.owner = office.sign_in(&office.server).await;
+        for _ in 0..count {
+            office.say("text").await;
+        }
+        assert!(run(&standby, "backup now").await.contains("stored up to"), "{put_back}");
+    }
+}

@@ -190,14 +190,31 @@ impl Survey {
         let is_meant = |one: &History, parent: &Parent| {
             (&one.cluster, &one.folder, one.generation) == (&history.cluster, &parent.folder, parent.generation)
         };
-        let is_child = |child: &History| {
-            let parent = child.beginning.as_ref().and_then(|beginning| beginning.parent.as_ref());
-            // Version 0.3 has mixed histories in one folder.
-            parent.is_some_and(|parent| {
-                *backup <= *parent.backup && all.iter().all(|one| is_meant(one, parent) == (one.id == history.id))
-            }) && child.backups.iter().any(|at| self.verdicts[*at] == Verdict::Own)
+        let statements = self.contents.statements();
+        let beginnings = Vec::from_iter(statements.iter().filter_map(|(_, statement)| match statement {
+            Statement::History(beginning) => Some((beginning.history.as_str(), beginning.parent.as_ref()?)),
+            _ => None,
+        }));
+        let has_own = |one: &&History| one.backups.iter().any(|at| self.verdicts[*at] == Verdict::Own);
+        let parent_of =
+            |folder: &str| beginnings.iter().rfind(|(child, _)| *child == folder).map(|(_, parent)| *parent);
+        // A history between them may have been pruned whole.
+        let ancestors = |own: &History| {
+            let first = own.folder.as_deref().and_then(parent_of);
+            std::iter::successors(first, |parent| parent.folder.as_deref().and_then(parent_of)).take(beginnings.len())
         };
-        all.iter().any(is_child)
+        // Version 0.3 has mixed histories in one folder.
+        let is_proof = |parent: &Parent| {
+            *backup <= *parent.backup && all.iter().all(|one| is_meant(one, parent) == (one.id == history.id))
+        };
+        all.iter().filter(|one| one.folder.is_some()).filter(has_own).flat_map(ancestors).any(is_proof)
+    }
+
+    /// Whether the server has applied a record that is later than this time. It is then not just behind a backup that ends there.
+    fn has_later_record(&self, at_ms: u64) -> bool {
+        let (log, index) = (&self.server.log, self.server.applied.index);
+        let last = log.read_from(index).ok().and_then(|mut entries| entries.next()?.ok());
+        at_ms > 0 && last.is_some_and(|entry| entry.index == index && entry.unix_ms() > at_ms)
     }
 
     fn judge(&self, at: usize, manifest: &Manifest) -> Verdict {
@@ -219,7 +236,7 @@ impl Survey {
         if until.index > server.log.last_durable_index() {
             let is_same_line = generation(until.epoch) == self.generation() || server.applied.index == 0;
             let will_come = !server.leads && is_same_line && server.applied.epoch <= until.epoch;
-            return if will_come { Verdict::Ahead } else { Verdict::Lacking };
+            return if will_come && !self.has_later_record(until.at_ms) { Verdict::Ahead } else { Verdict::Lacking };
         }
         // The log is trimmed or damaged there.
         let epoch = self.lineage().epoch_at(until.index);

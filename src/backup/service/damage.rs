@@ -52,7 +52,7 @@ impl Work<'_> {
             self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
         } else if ended.state == JobState::Done && backup.is_none() {
             if is_from_verify {
-                Inventory::note_damaged(&self.scratch, Vec::new());
+                Inventory::note_damaged(&self.scratch, self.survey, Vec::new());
             }
             if is_from_verify || Damage::read(&self.scratch).is_some_and(|damage| !damage.is_from_verify) {
                 self.mark_repaired(repository);
@@ -106,7 +106,7 @@ impl Work<'_> {
             let own = self.survey.with(Verdict::Own).map(|at| self.survey.contents.listed[at].name.clone());
             damaged.extend(own.filter(|name| !report.good.contains(name)));
         }
-        Inventory::note_damaged(&self.scratch, damaged);
+        Inventory::note_damaged(&self.scratch, self.survey, damaged);
         self.mark_repaired(repository);
         Damage::clear(&self.scratch);
     }

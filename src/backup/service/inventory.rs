@@ -156,9 +156,12 @@ impl Inventory {
         now
     }
 
-    /// Replaces the list of the backups that stay damaged.
-    pub(super) fn note_damaged(scratch: &Path, damaged: Vec<String>) {
-        if let Err(error) = (Self { damaged, ..Self::read(scratch) }).write(scratch) {
+    /// Replaces the list of the backups that stay damaged on this disk.
+    pub(super) fn note_damaged(scratch: &Path, survey: &Survey, damaged: Vec<String>) {
+        let mut inventory = Self::read(scratch);
+        inventory.damaged.retain(|name| survey.contents.find(name).is_none());
+        inventory.damaged.extend(damaged);
+        if let Err(error) = inventory.write(scratch) {
             tracing::warn!(%error, "cannot record which backups are damaged");
         }
     }

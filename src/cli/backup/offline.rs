@@ -83,7 +83,9 @@ pub(super) fn verify(place: &Place, backup: Option<&str>, output: &Output) -> Re
     let report = with_repository(place, |repository, watch| {
         repository.verify(names.as_deref(), watch).map_err(CliError::failed)
     })?;
-    show(&verified(&report), output)
+    let mut outcome = verified(&report);
+    outcome.lines.extend(outcome.code.is_some().then(|| crate::cli::drill::DAMAGE_ADVICE.to_owned()));
+    show(&outcome, output)
 }
 
 pub(super) fn prune(place: &Place, (keep, dry_run): (Keep, bool), output: &Output) -> Result<(), CliError> {
