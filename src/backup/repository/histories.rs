@@ -256,10 +256,10 @@ impl Histories {
                 _ => None,
             })
             .collect();
-        // By the backup that each restore followed: its ID comes from a clock that may have been wrong.
+        // By the first backup that each restore followed: its ID comes from a clock that may have been wrong.
         let place = |one: &History| {
-            let begun = restore_beginning(statements, (&one.cluster, one.restore()));
-            (begun.map(|begun| &begun.after), one.restore())
+            let begun = restore_beginnings(statements, (&one.cluster, one.restore()));
+            (begun.map(|begun| &begun.after).min(), one.restore())
         };
         let (places, mut order) = (Vec::from_iter(self.all.iter().map(place)), Vec::from_iter(0..self.all.len()));
         order.sort_by_key(|at| places[*at]);
@@ -321,14 +321,19 @@ impl Histories {
     }
 }
 
-/// How the first history after a restore began.
-pub(crate) fn restore_beginning<'a>(
+/// The markers of the histories that a restore began. It begins another if a clone has pruned all of its backups.
+fn restore_beginnings<'a>(
     statements: &[(&str, &'a Statement)],
     (cluster, restore): (&str, u64),
-) -> Option<&'a Beginning> {
+) -> std::vec::IntoIter<&'a Beginning> {
     let beginnings = statements.iter().filter_map(|(of, statement)| match statement {
         Statement::History(one) if *of == cluster && one.by_restore && one.restore == restore => Some(one),
         _ => None,
     });
-    beginnings.max_by_key(|beginning| &beginning.after)
+    Vec::from_iter(beginnings).into_iter()
+}
+
+/// How the last of them began.
+pub(crate) fn restore_beginning<'a>(statements: &[(&str, &'a Statement)], of: (&str, u64)) -> Option<&'a Beginning> {
+    restore_beginnings(statements, of).max_by_key(|beginning| &beginning.after)
 }
