@@ -216,7 +216,9 @@ impl<'a> Catalogue<'a> {
         let unconfirmed =
             self.contents.histories.all.iter().filter(|one| one.cluster == *cluster && one.restore() != 0);
         let applies = |one: &&crate::repository::History| {
-            one.restore() == own || one.is_unconfirmed && !one.is_side && self.history.is_none()
+            // A restore after it has already taken over its list, if that applied.
+            let is_successor = one.is_unconfirmed && !one.is_side && !one.is_replaced && one.restore() > own;
+            one.restore() == own || is_successor && self.history.is_none()
         };
         let mut list_restores =
             Vec::from_iter(unconfirmed.filter(applies).map(|one| (one.restore(), one.restore() == own)));
