@@ -102,8 +102,8 @@ def main() -> None:
         servers = [Server(sys.argv[1], root / str(count), stack) for count in KEPT]
         # The first round reads the manifests.
         rounds = [[server.measure() for server in servers] for _ in range(ROUNDS + 1)][1:]
-        for count, results in zip(KEPT, zip(*rounds)):
-            busy, idle = (statistics.median(times) for times in zip(*results))
+        for place, count in enumerate(KEPT):
+            busy, idle = (statistics.median(results[place][kind] for results in rounds) for kind in (0, 1))
             medians.append(busy - idle)
             print(f"beside {count} backups: {busy - idle:.1f} ms of CPU, after subtracting {idle:.1f} ms when idle")
         print(f"ratio: {medians[1] / medians[0]:.2f}")
