@@ -50,6 +50,8 @@ enum Next {
 
 impl Keeper {
     pub(super) fn new(shared: Arc<Shared>, node: Node, work: WorkBoard) -> Self {
+        // Nothing can be found until the first turn has verified the index.
+        metrics::gauge!(holdfast_base::ops::metrics::SEARCH_BEHIND_RECORDS).set(node.applied_index() as f64);
         Self { shared, node, work, writing: None, filling: None, failures: 0, trouble: None }
     }
 
