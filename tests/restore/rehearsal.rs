@@ -125,6 +125,9 @@ async fn a_rehearsal_says_so_and_contacts_nothing_that_a_replacement_does() {
 
     let report = restore(&repository, &data).argument("--rehearsal").run().await.json();
     assert!(report["notes"][0].as_str().unwrap().contains("This is a rehearsal"), "{report}");
+    // Versions that know no rehearsals read only format 1.
+    let format = || holdfast::ops::datadir::read_identity(&data).unwrap().format_version;
+    assert_eq!(format(), 2);
     let mut rehearsal = serve_with_hook(&data, &ran).await;
     assert_eq!(rehearsal.api().get("/server").await.expect(200)["rehearsal"], true);
     let tester = sign_in(&rehearsal, &owner).await;
@@ -147,6 +150,7 @@ async fn a_rehearsal_says_so_and_contacts_nothing_that_a_replacement_does() {
     assert_eq!((outside.contacted(), ran.exists()), (vec![], false));
 
     restore(&repository, &data).argument("--replace-original").argument("--force").run().await.expect(0);
+    assert_eq!(format(), 1);
     let mut replacement = serve_with_hook(&data, &ran).await;
     assert_eq!(replacement.api().get("/server").await.expect(200)["rehearsal"], Value::Null);
     let owner = sign_in(&replacement, &owner).await;

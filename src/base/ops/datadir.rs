@@ -11,9 +11,12 @@ use serde::{Deserialize, Serialize};
 
 use super::durable_file::{DIR_MODE, create_private_dir, mode_of, sync_dir, write_private};
 use super::lockfile::{DataLock, LockError};
+use super::restore_purpose::is_rehearsal;
 
 /// The format of the data directory that this build reads and writes.
 pub const FORMAT_VERSION: u32 = 1;
+/// That of a rehearsal. It differs only so that versions which know no rehearsals refuse it: they would write to the original's targets.
+const REHEARSAL_FORMAT_VERSION: u32 = 2;
 /// The version of the program, as `node.toml` records it.
 pub const PROGRAM_VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -196,7 +199,8 @@ impl DataDir {
     /// When the system refuses.
     pub fn restored(root: &Path, cluster: &[u8; 16], node: u16) -> Result<DataDir, DataDirError> {
         let made = new_identity().map_err(io_error("make the identity of", root))?;
-        let identity = NodeIdentity { cluster_id: HEXLOWER.encode(cluster), node, ..made };
+        let format_version = if is_rehearsal(root) { REHEARSAL_FORMAT_VERSION } else { FORMAT_VERSION };
+        let identity = NodeIdentity { format_version, cluster_id: HEXLOWER.encode(cluster), node, ..made };
         make_directories(root)?;
         write_identity(root, &identity)?;
         Ok(DataDir { root: root.to_owned(), identity, created_now: true })
@@ -269,7 +273,7 @@ pub fn read_identity(root: &Path) -> Result<NodeIdentity, DataDirError> {
     let table: toml::Table = toml::from_str(&text)
         .map_err(|error| DataDirError::Identity { path: path.clone(), reason: error.message().to_owned() })?;
     let found = table.get("format_version").and_then(toml::Value::as_integer).unwrap_or(0);
-    if found != i64::from(FORMAT_VERSION) {
+    if ![FORMAT_VERSION, REHEARSAL_FORMAT_VERSION].map(i64::from).contains(&found) {
         let written_by = table.get("written_by").and_then(toml::Value::as_str).unwrap_or("unknown").to_owned();
         return Err(DataDirError::Format {
             path: root.to_owned(),
