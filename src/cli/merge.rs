@@ -67,6 +67,9 @@ pub struct MergeArgs {
     /// Merge messages without their missing or damaged files
     #[arg(long)]
     skip_damaged_files: bool,
+    /// Also merge into private conversations that have a member who left in the source
+    #[arg(long)]
+    allow_former_members: bool,
     /// Show what would be merged, without changing anything
     #[arg(long)]
     dry_run: bool,
@@ -80,7 +83,7 @@ pub(crate) fn run(global: &Global, args: &MergeArgs, output: &Output) -> Result<
         "backup": args.backup, "target": args.target, "directory": args.from.as_deref().map(absolute).transpose()?,
         "key": args.key.as_deref().map(text_of).transpose()?, "signer": args.signer, "quarantine": quarantine,
         "data_dir": args.data_dir.as_deref().map(absolute).transpose()?, "only_add": args.only_add,
-        "skip_damaged_files": args.skip_damaged_files,
+        "skip_damaged_files": args.skip_damaged_files, "allow_former_members": args.allow_former_members,
     });
     let (client, mut progress) = (AdminClient::new(&global.data), Progress::new());
     let start = if args.dry_run { format!("{PATH}/preview") } else { PATH.to_owned() };
@@ -167,6 +170,9 @@ const fn explain(reason: MergeReason) -> &'static str {
         MergeReason::OnlyAdd => "edits and deletions, because of --only-add",
         MergeReason::Marks => {
             "messages of this server with other reactions, votes, confirmations or pins in the source"
+        }
+        MergeReason::FormerMembers => {
+            "a member who left in the source would read them: remove that member, or use --allow-former-members"
         }
         MergeReason::FileMissing => "a file is missing or damaged: use another copy, or --skip-damaged-files",
         MergeReason::FileSkipped => "files that are missing, damaged or were removed on this server",

@@ -95,6 +95,7 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
     use holdfast::core::rows::{Addition, Calls, Message, User};
     let result = Some(MergeResult { messages: 3, edits: 2, deletions: 1, keep_source: true });
     let users = vec![User { id, username: "wang".into(), ..User::default() }];
+    let erased = vec![MergedErasure { user: 7, messages: true, identity: Some(Default::default()) }];
     let channel = Channel { id, name: "研发".into(), ..Channel::default() };
     let at = |seq| MessageRef { id, seq };
     let message = MergedMessage {
@@ -110,14 +111,16 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
         MergeMessages { channel: id, root: Some(at(4)), thread: 9, checked_seq: 5, messages: vec![message], changes };
     [
         ("merge_note", Step::Note(MergeNote { source: "/srv/old".into(), signer: "ab".into(), result })),
-        ("merge_people", Step::People(MergePeople { users, erased: Vec::new() })),
+        ("merge_people", Step::People(MergePeople { users, erased })),
         (
             "merge_conversation",
             Step::Conversation(MergeConversation {
                 channel,
                 managers: vec![7],
                 members: vec![9],
-                ..Default::default()
+                periods: Some(Default::default()),
+                closed_to_ai: true,
+                case: Some(Default::default()),
             }),
         ),
         ("merge_messages", Step::Messages(batch)),

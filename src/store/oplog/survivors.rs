@@ -51,6 +51,7 @@ pub fn survivors(dir: &Path, from: u64) -> Result<Survivors, LogError> {
         tracker: Tracker::new(LogPosition { index: first - 1, ..LogPosition::default() }),
         chained: false,
         lost: None,
+        is_torn: false,
         ready: VecDeque::new(),
         from,
         first,
@@ -90,6 +91,7 @@ pub struct Survivors {
     chained: bool,
     /// The damage that was met since.
     lost: Option<Gap>,
+    is_torn: bool,
     ready: VecDeque<Step>,
     from: u64,
     first: u64,
@@ -117,6 +119,12 @@ impl Segment {
 }
 
 impl Survivors {
+    /// Whether the log has ended in an unreadable frame. It may be a write that never finished, or damage to the last records.
+    #[must_use]
+    pub const fn is_torn(&self) -> bool {
+        self.is_torn
+    }
+
     /// The next thing that is met; `None` at the end.
     pub(super) fn next_step(&mut self) -> Result<Option<Step>, LogError> {
         loop {
@@ -229,6 +237,7 @@ impl Survivors {
         }
         if here.grows {
             if !matches!(classify(rest, here.offset as u64, next, ""), Tail::Damaged { .. }) {
+                self.is_torn = true;
                 return Ok(false);
             }
             if !std::mem::replace(&mut here.again, true) {

@@ -211,3 +211,36 @@ async fn a_case_returns_to_its_desk_without_an_erased_name_and_a_ban_on_ai_stays
     assert!(refused.stderr.contains("backup repository"), "{refused:?}");
     machine.server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn someone_who_left_a_private_conversation_does_not_get_its_lost_messages_unasked() {
+    let mut machine = Machine::new(Options::plain()).await;
+    let (owner, member) = (machine.owner.clone(), machine.member.clone());
+    let leaver = owner.invite("member", &[]).await;
+    let group = open(&owner, "group", json!({"user_ids": [member.id, leaver.id]})).await;
+    let (private, joined) = (owner.channel("private", &[&leaver]).await, owner.channel("private", &[]).await);
+    let edited = owner.say(&group, "for all").await;
+    machine.snapshot().await;
+    let leave = async |channel: &str| {
+        leaver.api.delete(&format!("/channels/{channel}/members/{}", leaver.id)).await.expect(204);
+    };
+    leave(&group).await;
+    leave(&private).await;
+    owner.change(&edited, Some("secret edit")).await;
+    for channel in [&group, &private, &joined] {
+        owner.say(channel, "secret").await;
+    }
+    let lost = machine.roll_back().await;
+    owner.api.put(&format!("/channels/{joined}/members/{}", member.id), json!({})).await.expect(200);
+
+    let source = ["--data-dir", text(&lost)];
+    let report = preview_and_merge(&machine.server, &source).await;
+    assert_eq!((left_out(&report), &report["keep_source"]), (json!({"former_members": 3}), &json!(true)));
+    assert_eq!([texts(&leaver, &group).await, texts(&member, &joined).await], [["for all"], ["secret"]]);
+    leave(&group).await;
+    assert_eq!(left_out(&preview_and_merge(&machine.server, &source).await), json!({"former_members": 1}));
+    assert_eq!(texts(&member, &group).await, ["secret edit", "secret"]);
+    preview_and_merge(&machine.server, &[&source[..], &["--allow-former-members"]].concat()).await;
+    assert_eq!(texts(&leaver, &private).await, ["secret"]);
+    machine.server.stop().await;
+}

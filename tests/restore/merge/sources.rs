@@ -161,17 +161,19 @@ async fn the_records_behind_damage_are_merged_and_the_damage_is_counted() {
     owner.say(&channel, "before").await;
     owner.say(&channel, "zqdamaged").await;
     owner.say(&channel, "after").await;
+    owner.say(&channel, "zqdamaged at the end").await;
     let lost = machine.roll_back().await;
     let segment = lost.join(format!("log/{:020}.seg", 1));
     let mut bytes = std::fs::read(&segment).unwrap();
-    let at = bytes.windows(9).position(|window| window == b"zqdamaged").unwrap();
-    bytes[at] ^= 0x10;
+    while let Some(at) = bytes.windows(9).position(|window| window == b"zqdamaged") {
+        bytes[at] ^= 0x10;
+    }
     std::fs::write(segment, bytes).unwrap();
     for derived in ["state", "snapshots"] {
         drop(std::fs::remove_dir_all(lost.join(derived)));
     }
     let report = preview_and_merge(&machine.server, &["--data-dir", text(&lost)]).await;
-    assert_eq!((left_out(&report), &report["keep_source"]), (json!({"unreadable": 1}), &json!(true)));
+    assert_eq!((left_out(&report), &report["keep_source"]), (json!({"unreadable": 2}), &json!(true)));
     assert_eq!(texts(&owner, &channel).await, ["before", "after"]);
     machine.server.stop().await;
 }

@@ -69,6 +69,9 @@ pub(crate) struct MergeRequest {
     /// Merge a message without its missing or damaged files, instead of leaving it out.
     #[serde(default)]
     skip_damaged_files: bool,
+    /// Also merge into private conversations that have a member who left in the source.
+    #[serde(default)]
+    allow_former_members: bool,
 }
 
 /// The directories on this node that can be merged.
@@ -179,6 +182,7 @@ fn start(
         scratch: app.scratch.clone(),
         only_add: request.only_add,
         skip_damaged_files: request.skip_damaged_files,
+        allow_former_members: request.allow_former_members,
         dry_run,
     };
     let server = app.clone();

@@ -18,7 +18,7 @@ use prost::Message as _;
 
 use super::evidence::Evidence;
 use super::history::History;
-use super::{Job, MergeCounts, MergeReason, Result};
+use super::{Job, MergeCounts, MergeReason, Result, readers};
 use crate::limits;
 
 pub(super) type Place = (ChannelId, u64);
@@ -59,6 +59,8 @@ pub(super) struct Difference {
     pub(super) lost: Arc<rows::Channel>,
     /// The server's conversation, if there is one.
     pub(super) target: Option<ChannelId>,
+    /// See [`super::MergedConversation::other_readers`].
+    pub(super) other_readers: u64,
     pub(super) channel: StreamPlan,
     /// By the `seq` of their roots in the source.
     pub(super) threads: BTreeMap<u64, StreamPlan>,
@@ -74,6 +76,8 @@ struct Comparison<'a, 'b> {
     live: &'a dyn View,
     /// Those of both sides.
     floors: Vec<Floor>,
+    /// No new text is merged, because somebody who left the conversation in the source would read it.
+    is_withheld: bool,
     evidence: Evidence,
     people: BTreeSet<u64>,
     counts: MergeCounts,
@@ -88,7 +92,9 @@ pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, lost: &Arc<
     }
     let (evidence, people, counts) =
         (Evidence::new(history, live, (lost, target))?, BTreeSet::new(), MergeCounts::default());
-    let mut work = Comparison { job, history, live, floors, evidence, people, counts };
+    let others = readers::others((history.state, lost), (live, target))?;
+    let is_withheld = others.former > 0 && !job.options.allow_former_members;
+    let mut work = Comparison { job, history, live, floors, is_withheld, evidence, people, counts };
     let mut channel = work.stream(id, target, None)?;
     let mut threads = BTreeMap::new();
     for found in scan::by_id::<Reference>(history.state, |seq| Key::ThreadAt(id, seq)) {
@@ -100,7 +106,8 @@ pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, lost: &Arc<
     people.extend(evidence.rows.iter().map(|row| row.author));
     evidence.offer_names((job, history), &people, &mut counts)?;
     people.extend(evidence.identities.iter().map(|(user, _)| *user));
-    Ok(Difference { lost: lost.clone(), target, channel, threads, evidence, people, counts })
+    let other_readers = if counts.messages > 0 || is_withheld { others.all } else { 0 };
+    Ok(Difference { lost: lost.clone(), target, other_readers, channel, threads, evidence, people, counts })
 }
 
 fn messages(view: &dyn View, stream: ChannelId) -> impl Iterator<Item = Result<(u64, Arc<Message>)>> {
@@ -247,6 +254,10 @@ impl Comparison<'_, '_> {
         if self.job.options.only_add {
             return self.leave_out((place, row), Some((at, &here)), MergeReason::OnlyAdd).map(|()| None);
         }
+        if self.is_withheld && !is_deletion {
+            self.counts.leave_out(MergeReason::FormerMembers, 1);
+            return Ok(None);
+        }
         *(if is_deletion { &mut self.counts.deletions } else { &mut self.counts.edits }) += 1;
         let (message, body) = (MessageRef { id: here.id, seq: at.1 }, (!is_deletion).then(|| row.body.clone()));
         Ok(Some(MergedChange { message, at_ms, body, calls: beside.calls.clone() }))
@@ -302,7 +313,7 @@ impl Comparison<'_, '_> {
 
     /// A message that only the source has.
     fn lost(&mut self, plan: &mut StreamPlan, (seq, row): (u64, &Message), blocked: Option<MergeReason>) -> Result<()> {
-        let place = (plan.id, seq);
+        let (place, blocked) = ((plan.id, seq), blocked.or(self.is_withheld.then_some(MergeReason::FormerMembers)));
         if let Some(reason) = self.removal(place, row)? {
             return self.leave_out((place, row), None, reason);
         }

@@ -7,6 +7,7 @@ mod directory;
 mod evidence;
 mod history;
 mod policies;
+mod readers;
 mod replay;
 mod report;
 mod write;
@@ -76,6 +77,8 @@ pub struct MergeOptions {
     pub only_add: bool,
     /// Merge a message without its missing or damaged files, instead of leaving it for another attempt.
     pub skip_damaged_files: bool,
+    /// Also merge into private conversations that have a member who left in the source.
+    pub allow_former_members: bool,
     /// Read and verify everything, but change nothing.
     pub dry_run: bool,
 }
@@ -178,7 +181,7 @@ impl Job<'_> {
         for (done, (_, lost)) in (0..).zip(&channels) {
             self.progress(Stage::Placing, done, channels.len() as u64)?;
             let difference = compare::conversation(self, history, &history.anonymise(self.live.projection(), lost)?)?;
-            let described = report::describe(self, history.state, &difference)?;
+            let described = report::describe(history.state, &difference)?;
             self.report.add(described);
             write::conversation(self, history, difference)?;
         }

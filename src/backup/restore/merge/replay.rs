@@ -100,7 +100,8 @@ impl Replay {
         let mut next = if self.heads.is_some() { 0 } else { self.state.applied().index + 1 };
         // Damage at the end of the log is followed by no record that would show it.
         let mut missing = 0;
-        for met in oplog::survivors(log, next)? {
+        let mut survivors = oplog::survivors(log, next)?;
+        for met in &mut survivors {
             match met {
                 Ok(Met::Record(entry)) => {
                     self.unreadable += if next == 0 { 0 } else { entry.index.saturating_sub(next) };
@@ -113,7 +114,7 @@ impl Replay {
                 Err(error) => return Err(error.into()),
             }
         }
-        self.unreadable += missing;
+        self.unreadable += missing + u64::from(survivors.is_torn());
         Ok(())
     }
 

@@ -4,14 +4,13 @@ use holdfast_core::access::is_open;
 use holdfast_core::chat::groups;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
-use holdfast_core::retention::scan;
-use holdfast_core::rows::{ChannelKind, Member};
+use holdfast_core::rows::ChannelKind;
 use holdfast_core::view::{View, ViewError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::Result;
 use super::compare::Difference;
-use super::{Job, Result};
 
 /// Why something is not merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
@@ -31,6 +30,8 @@ pub enum MergeReason {
     OnlyAdd,
     /// Messages that this server has, with reactions, votes, confirmations or a pin that it lacks.
     Marks,
+    /// Messages and edits in a private conversation that still has a member who left it in the source.
+    FormerMembers,
     /// Messages and evidence with a missing or damaged file, and the replies to such messages.
     FileMissing,
     /// Missing or damaged files that were skipped.
@@ -61,7 +62,8 @@ impl MergeReason {
     pub const fn keeps_source(self) -> bool {
         matches!(
             self,
-            Self::FileMissing
+            Self::FormerMembers
+                | Self::FileMissing
                 | Self::TooLarge
                 | Self::EvidenceUncovered
                 | Self::MaybeDeleted
@@ -209,21 +211,14 @@ impl MergeReport {
     }
 }
 
-pub(super) fn describe(job: &Job<'_>, source: &dyn View, difference: &Difference) -> Result<MergedConversation> {
-    let (lost, live) = (&difference.lost, job.live.projection());
-    let id = difference.target.unwrap_or(ChannelId(lost.id));
-    let mut other_readers = 0;
-    if !is_open(lost.kind()) && difference.counts.messages > 0 {
-        for found in scan::by_id::<Member>(live, |user| Key::Member(id, UserId(user))) {
-            other_readers += u64::from(source.get(&Key::Member(ChannelId(lost.id), UserId(found?.0)))?.is_none());
-        }
-    }
+pub(super) fn describe(source: &dyn View, difference: &Difference) -> Result<MergedConversation> {
+    let lost = &difference.lost;
     Ok(MergedConversation {
-        id,
+        id: difference.target.unwrap_or(ChannelId(lost.id)),
         kind: lost.kind(),
         name: Some(groups::title(source, lost)?),
         is_new: difference.target.is_none(),
-        other_readers,
+        other_readers: difference.other_readers,
         counts: difference.counts.clone(),
     })
 }

@@ -27,7 +27,7 @@ export function Merge() {
   const [kind, setKind] = useState<Kind>(params.quarantine ? "quarantine" : "backup");
   const [path, setPath] = useState(params.quarantine ?? "");
   const [key, setKey] = useState("");
-  const [options, setOptions] = useState({ only_add: false, skip_damaged_files: false });
+  const [options, setOptions] = useState({ only_add: false, skip_damaged_files: false, allow_former_members: false });
   const backups = useBackups(target?.name).data?.backups ?? [];
   const sources = useRead(["backups", "merge-sources"], calls.mergeSources).data;
   const backup = params.backup ?? "";
@@ -80,7 +80,7 @@ export function Merge() {
           </datalist>
         </>
       )}
-      {(["only_add", "skip_damaged_files"] as const).map((name) => (
+      {(["only_add", "skip_damaged_files", "allow_former_members"] as const).map((name) => (
         <Checkbox
           key={name}
           label={t(`backups.merge.${name}`)}
