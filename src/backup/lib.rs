@@ -19,6 +19,7 @@ pub mod repository;
 pub mod restore;
 mod retention_list;
 pub mod schedule;
+mod scratch;
 pub mod service;
 pub mod target;
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use holdfast_backup::drill::{self, DrillOptions, DrillReport, LiveComparison};
+use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::Progress;
 use holdfast_base::ops::durable_file::write_private;
 
@@ -57,21 +58,29 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
             let bytes = serde_json::to_vec_pretty(&report).map_err(CliError::failed)?;
             write_private(path, &bytes).map_err(|e| CliError::failed(format!("{}: {e}", path.display())))?;
         }
-        output.show(&report, &text(&report))?;
+        let is_damaged = report.failure.as_ref().is_some_and(|failure| failure.code.starts_with("part_"));
+        let advice = if is_damaged { report_damage(&options.repository) + "\n" } else { String::new() };
+        output.show(&report, &(text(&report) + &advice))?;
         if report.good { Ok(()) } else { Err(CliError::Reported) }
     })
 }
 
-/// What to do about damage that was found without the server.
-pub(super) const DAMAGE_ADVICE: &str =
-    "Run `holdfast backup verify TARGET` on the server. Until then, its new backups may reuse the damaged files.";
+/// Tells the server of damage that was found without it, and says what follows.
+pub(super) fn report_damage(repository: &Repository) -> String {
+    match repository.note_damage() {
+        Ok(()) => "The damage is noted on the target: the server raises an alarm, and its next backup avoids the damaged files.".to_owned(),
+        Err(error) => format!(
+            "The damage cannot be noted on the target ({error}). Run `holdfast backup verify TARGET` on the server, so that its \
+             next backup avoids the damaged files."
+        ),
+    }
+}
 
 fn text(report: &DrillReport) -> String {
     if let Some(failure) = &report.failure {
         let backup =
             if report.backup.is_empty() { "The newest backup".to_owned() } else { format!("Backup {}", report.backup) };
-        let advice = if failure.code.starts_with("part_") { format!("{DAMAGE_ADVICE}\n") } else { String::new() };
-        return format!("{backup} does NOT restore: {} ({})\n{advice}", failure.text, failure.code);
+        return format!("{backup} does NOT restore: {} ({})\n", failure.text, failure.code);
     }
     let counts = &report.counts;
     let live = match report.live {

@@ -26,7 +26,7 @@ pub(crate) enum FindingLevel {
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
-/// `backup_last_copy`, `backups_vanished` \[the target, each\],
+/// `backup_last_copy` \[the target\], `hold_lost`, `backups_vanished` \[the target\],
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `rehearsal`,
@@ -67,6 +67,8 @@ pub enum FindingCode {
     RecordsUnmerged,
     /// Backups have records that this server lacks.
     BackupLastCopy,
+    /// A legal hold that was placed earlier is missing, as after a rollback.
+    HoldLost,
     /// Backups that retention keeps are gone from a target.
     BackupsVanished,
     /// Nobody can write, as no node is active.
@@ -353,6 +355,7 @@ impl FindingCode {
             "backup_damaged" => Self::BackupDamaged,
             "backup_files_missing" => Self::BackupFilesMissing,
             "backup_last_copy" => Self::BackupLastCopy,
+            "hold_lost" => Self::HoldLost,
             "backups_vanished" => Self::BackupsVanished,
             "backup_other_history" => Self::BackupOtherHistory,
             "repository_foreign" => Self::RepositoryForeign,

@@ -3,7 +3,6 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use serde::{Deserialize, Serialize};
 
 const FILE: &str = "damage.json";
@@ -28,12 +27,11 @@ pub(crate) struct Damage {
 
 impl Damage {
     pub(crate) fn read(scratch: &Path) -> Option<Self> {
-        serde_json::from_slice(&std::fs::read(scratch.join(FILE)).ok()?).ok()
+        crate::scratch::read(scratch, FILE)
     }
 
     pub(crate) fn write(&self, scratch: &Path) {
-        let text = create_private_dir(scratch).and_then(|()| serde_json::to_vec(self).map_err(std::io::Error::other));
-        if let Err(error) = text.and_then(|text| write_private(&scratch.join(FILE), &text)) {
+        if let Err(error) = crate::scratch::write(scratch, FILE, self) {
             tracing::warn!(%error, "the damage of a backup could not be noted");
         }
     }

@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use holdfast_base::ops::durable_file::write_private;
 use serde::{Deserialize, Serialize};
 
 use super::Extra;
@@ -28,13 +27,12 @@ pub(crate) struct Notes {
 impl Notes {
     /// The notes, if they are about this backup: another node may have made a newer one.
     pub(crate) fn about(scratch: &Path, backup: &str) -> Option<Self> {
-        let notes: Self = serde_json::from_slice(&std::fs::read(scratch.join(FILE)).ok()?).ok()?;
+        let notes: Self = crate::scratch::read(scratch, FILE)?;
         (notes.backup == backup).then_some(notes)
     }
 
     pub(super) fn write(&self, scratch: &Path) {
-        let text = serde_json::to_vec(self).map_err(std::io::Error::other);
-        if let Err(error) = text.and_then(|text| write_private(&scratch.join(FILE), &text)) {
+        if let Err(error) = crate::scratch::write(scratch, FILE, self) {
             tracing::warn!(%error, "the notes of a backup could not be written");
         }
     }

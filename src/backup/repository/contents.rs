@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 use super::histories::Histories;
 use super::markers::{self, Marker, Statement};
-use super::{Cache, Drill, Listed, Place, drills};
+use super::{Cache, Drill, Listed, Place, damage_note, drills};
 use crate::limits::{
     BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_MARKER_BYTES_MAX, BACKUP_WORKERS_MAX,
 };
@@ -28,6 +28,8 @@ pub struct Contents {
     /// The histories that they form.
     pub histories: Histories,
     pub(crate) drills: Vec<Drill>,
+    /// When a check without the server last found damage.
+    pub(crate) damage_noted_ms: Option<u64>,
     /// The file of each manifest.
     files: Vec<Stored>,
     markers: Vec<(Stored, Option<Marker>)>,
@@ -72,6 +74,7 @@ struct Changes {
     markers: Vec<(Stored, Option<Marker>)>,
     pins: Vec<Stored>,
     drills: Option<(Vec<Stored>, Vec<Drill>)>,
+    damage_noted_ms: Option<u64>,
 }
 
 fn name_of(file: &Stored) -> Option<&str> {
@@ -131,6 +134,7 @@ impl Changes {
             markers: fetch_markers(place, &known.markers)?,
             pins: place.list("pins")?,
             drills: drills.map(|drills| (drill_files, drills)),
+            damage_noted_ms: damage_note::read(place)?,
         })
     }
 
@@ -138,6 +142,7 @@ impl Changes {
         (&self.files, &self.markers, &self.pins) == (&known.files, &known.markers, &known.pins)
             && self.manifests.is_empty()
             && self.drills.is_none()
+            && self.damage_noted_ms == known.damage_noted_ms
     }
 
     fn apply(mut self, mut contents: Contents) -> Contents {
@@ -151,7 +156,7 @@ impl Changes {
             contents.listed.push(item);
             contents.files.push(file);
         }
-        (contents.markers, contents.pins) = (self.markers, self.pins);
+        (contents.markers, contents.pins, contents.damage_noted_ms) = (self.markers, self.pins, self.damage_noted_ms);
         if let Some(drills) = self.drills {
             (contents.drill_files, contents.drills) = drills;
         }

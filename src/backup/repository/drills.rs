@@ -4,8 +4,6 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use holdfast_base::ops::durable_file::{create_private_dir, write_private};
-
 use holdfast_base::workers;
 
 use super::super::drill::{DrillReport, ReportError, drill_path};
@@ -123,11 +121,10 @@ const UNSTORED: &str = "failed-drill.json";
 
 /// The report of a failed drill that the target did not take.
 pub(super) fn unstored(scratch: &Path) -> Option<DrillReport> {
-    serde_json::from_slice(&std::fs::read(scratch.join(UNSTORED)).ok()?).ok()
+    crate::scratch::read(scratch, UNSTORED)
 }
 
 /// Keeps the report of a failed drill on this machine.
 pub(crate) fn keep_unstored(scratch: &Path, report: &DrillReport) -> std::io::Result<()> {
-    create_private_dir(scratch)?;
-    write_private(&scratch.join(UNSTORED), &serde_json::to_vec(report)?)
+    crate::scratch::write(scratch, UNSTORED, report)
 }

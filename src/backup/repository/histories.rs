@@ -2,6 +2,7 @@
 //! machine begins another. Pure. Must never join two backups whose logs are not known to continue each other.
 
 use std::collections::HashSet;
+use std::ops::RangeInclusive;
 
 use holdfast_core::failover::Epoch;
 use holdfast_core::ids::first_id_at;
@@ -80,6 +81,8 @@ pub(crate) struct Link {
     pub(crate) is_whole: bool,
     /// An admin has given up the records that only it has.
     pub(crate) is_accepted: bool,
+    /// A marker says that its history went on from it. Only those of version 0.3 need that.
+    pub(crate) is_adopted: bool,
     /// See [`Acceptance::by`].
     accepted_by: Option<(u64, u64)>,
     /// It was made with a wrong clock. The next backup covers its times.
@@ -120,6 +123,7 @@ impl Histories {
             match statement {
                 Statement::History(beginning) => histories.note_beginning(cluster, beginning),
                 Statement::Accepted(accepted) => histories.note_acceptance(listed, cluster, accepted),
+                Statement::Adopted { first, last } => histories.note_adoption(listed, cluster, first..=last),
                 _ => {}
             }
         }
@@ -236,6 +240,12 @@ impl Histories {
             if (&accepted.first..=&accepted.last).contains(&&listed[*at].name) {
                 (self.links[*at].is_accepted, self.links[*at].accepted_by) = (true, Some(accepted.by));
             }
+        }
+    }
+
+    fn note_adoption(&mut self, listed: &[Listed], cluster: &str, names: RangeInclusive<&String>) {
+        for (link, item) in self.links.iter_mut().zip(listed).filter(|(_, item)| names.contains(&&item.name)) {
+            link.is_adopted |= item.manifest.as_ref().is_ok_and(|manifest| manifest.cluster == cluster);
         }
     }
 

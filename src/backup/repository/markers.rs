@@ -62,6 +62,11 @@ pub(crate) enum Statement {
         restore: u64,
     },
     Accepted(Acceptance),
+    /// These backups of version 0.3, and those between them, were proven to be in the past of a later backup.
+    Adopted {
+        first: String,
+        last: String,
+    },
     /// An admin knows that these backups are gone.
     Vanished {
         backups: Vec<String>,

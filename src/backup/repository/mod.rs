@@ -4,6 +4,7 @@
 mod cache;
 pub(crate) mod chain;
 mod contents;
+mod damage_note;
 pub(crate) mod decide;
 pub(crate) mod drills;
 pub(crate) mod histories;

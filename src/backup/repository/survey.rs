@@ -1,13 +1,12 @@
 //! A repository as one server sees it: which backups have only records that the server has, which history it continues, and which
 //! backups may be the last copy of something. Must never call a backup the server's own against the evidence of its log.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use data_encoding::HEXLOWER;
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::holds;
 use holdfast_core::rows::Reference;
@@ -121,12 +120,6 @@ pub(crate) struct Remembered {
 
 const FILE: &str = "remembered.json";
 
-impl Remembered {
-    fn read(scratch: &Path) -> Self {
-        std::fs::read(scratch.join(FILE)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
-    }
-}
-
 /// The verdict on each backup of a repository.
 pub(crate) struct Survey {
     pub(crate) contents: Arc<Contents>,
@@ -144,7 +137,7 @@ pub(crate) struct Survey {
 impl Survey {
     /// `scratch` is the repository's folder in the data directory.
     pub(crate) fn new(contents: Arc<Contents>, server: Server, scratch: &Path) -> Self {
-        let (remembered, verdicts) = (Remembered::read(scratch), vec![Verdict::Unreadable; contents.listed.len()]);
+        let verdicts = vec![Verdict::Unreadable; contents.listed.len()];
         let mut survey = Self {
             contents: contents.clone(),
             server,
@@ -152,7 +145,7 @@ impl Survey {
             losses: Vec::new(),
             unstored_drill: drills::unstored(scratch),
             lacks_hold: false,
-            remembered,
+            remembered: crate::scratch::read(scratch, FILE).unwrap_or_default(),
             lineage: OnceLock::new(),
         };
         // The newest first: a backup that the server has proves its ancestors.
@@ -250,6 +243,12 @@ impl Survey {
         if self.remembered.own.iter().any(|(own, chain)| own == name && *chain == until.chain) {
             return Verdict::Own;
         }
+        // A follower that was filled from a snapshot has seen no earlier backup. The leader pins what it cannot prove.
+        let is_left_to_leader = !server.leads && epoch.is_some() && manifest.node != server.node;
+        // Version 0.3 went on after a rollback in the same folder, and pruned the backup that showed it.
+        if !manifest.knows_histories() && !self.contents.histories.links[at].is_adopted && !is_left_to_leader {
+            return Verdict::Unproven;
+        }
         if history.is_some_and(|history| self.is_before_own_history(history, name)) && !self.contents.has_guard_pin(at)
         {
             return Verdict::Own;
@@ -262,8 +261,6 @@ impl Survey {
         // Nothing shows where a doubtful history left the server's, so the doubt reaches back to the last proven backup.
         let next = history.and_then(|history| history.backups.get(history.backups.partition_point(|one| *one <= at)));
         let precedes_doubt = next.is_some_and(|next| self.verdicts[*next] == Verdict::Unproven);
-        // A follower that was filled from a snapshot has seen no earlier backup. The leader pins what it cannot prove.
-        let is_left_to_leader = !server.leads && epoch.is_some() && manifest.node != server.node;
         let is_unproven = is_tip && !is_left_to_leader || precedes_doubt || self.contents.has_guard_pin(at);
         if is_unproven { Verdict::Unproven } else { Verdict::Own }
     }
@@ -328,10 +325,21 @@ impl Survey {
         if now == self.remembered {
             return;
         }
-        let bytes = create_private_dir(scratch).and_then(|()| serde_json::to_vec(&now).map_err(std::io::Error::other));
-        if let Err(error) = bytes.and_then(|bytes| write_private(&scratch.join(FILE), &bytes)) {
+        if let Err(error) = crate::scratch::write(scratch, FILE, &now) {
             tracing::warn!(%error, "cannot record which backups this server has");
         }
+    }
+
+    /// The backups of version 0.3 that the newest backup descends from, unless a marker has them. Pruning would break that proof.
+    pub(crate) fn to_adopt(&self) -> Option<Statement> {
+        let (contents, links) = (&self.contents, &self.contents.histories.links);
+        let is_old = |at: &usize| contents.manifest(*at).is_some_and(|manifest| !manifest.knows_histories());
+        // Not while a node of version 0.3 adds to them.
+        let newest = self.current().map(History::tip).filter(|tip| !is_old(tip))?;
+        let ancestors = std::iter::successors(Some(newest), |at| links[*at].ancestor);
+        let mut new = ancestors.filter(|at| is_old(at) && !links[*at].is_adopted).map(|at| &contents.listed[at].name);
+        let last = new.next()?.clone();
+        Some(Statement::Adopted { first: new.last().unwrap_or(&last).clone(), last })
     }
 
     /// The backups with this verdict, the oldest first.
@@ -410,18 +418,34 @@ impl Survey {
             || restore_beginning(&self.contents.statements(), (&server.cluster, server.restore)).is_some()
     }
 
-    /// How many legal holds the backups of a loss may have that the server never heard of. An accepted loss settles the earlier ones.
-    pub(crate) fn holds_lacking(&self, loss: &Loss) -> usize {
+    /// The legal holds that the target's markers have and the server never heard of, each with the last backup before it. An accepted loss
+    /// settles the earlier ones.
+    fn unknown_holds(&self) -> Vec<(u64, &str)> {
         let statements = self.contents.statements();
         let own = || statements.iter().filter(|(cluster, _)| *cluster == self.server.cluster).map(|(_, one)| *one);
         let is_settled = |after: &str| own().any(|one| matches!(one, Statement::Accepted(done) if *done.last > *after));
-        let lacking = own().filter_map(|one| match one {
-            Statement::Hold { id, after } if *after < self.contents.listed[loss.last].name && !is_settled(after) => {
-                Some(*id).filter(|id| self.server.holds.iter().all(|(known, _)| known != id))
-            }
+        let is_known = |id: u64| self.server.holds.iter().any(|(known, _)| *known == id);
+        let unknown = own().filter_map(|one| match one {
+            Statement::Hold { id, after } if !is_known(*id) && !is_settled(after) => Some((*id, after.as_str())),
             _ => None,
         });
+        unknown.collect()
+    }
+
+    /// How many of them the backups of a loss may have.
+    pub(crate) fn holds_lacking(&self, loss: &Loss) -> usize {
+        let last = self.contents.listed[loss.last].name.as_str();
+        let lacking = self.unknown_holds().into_iter().filter(|(_, after)| *after < last).map(|(id, _)| id);
         if loss.kind == LossKind::RestoredCopy { 0 } else { HashSet::<u64>::from_iter(lacking).len() }
+    }
+
+    /// How many legal holds the server has lost and not replaced by later ones. A restore takes its holds from the retention list instead.
+    pub(crate) fn holds_lost(&self) -> usize {
+        let server = &self.server;
+        let unknown = self.unknown_holds().into_iter().map(|(id, _)| id);
+        let lost = BTreeSet::from_iter(unknown.filter(|id| server.leads && *id > server.restore));
+        let Some(first) = lost.first().filter(|_| !self.is_unconfirmed()) else { return 0 };
+        lost.len().saturating_sub(server.holds.iter().filter(|(id, _)| id > first).count())
     }
 
     /// Whether a backup is one of those of a loss.

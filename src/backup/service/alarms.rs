@@ -94,6 +94,7 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
     }
     let is_enabled = |name: &String| settings.targets.iter().any(|target| target.enabled && target.name == *name);
     let looks = Vec::from_iter(facts.looks.iter().filter(|(name, _)| is_enabled(name)).map(|(_, look)| &**look));
+    found.extend(holds_lost(&looks));
     found.extend(untested_key(settings, &looks, now_ms));
     found.extend(looks.iter().any(|look| look.unconfirmed.is_some() && look.has_history).then(|| Alarm {
         code: "restore_unconfirmed",
@@ -107,7 +108,7 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
 }
 
 /// Records that only the backups have.
-fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind }: &SeenLoss) -> Alarm {
+fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind, is_old }: &SeenLoss) -> Alarm {
     let (code, what) = match kind {
         LossKind::Lost => ("backup_last_copy", format!("has {records} records that this server lacks")),
         LossKind::Unproven => {
@@ -132,8 +133,26 @@ fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind }: &
              --target {target} --backup {backup} --dry-run`. To let retention remove it: `holdfast backup accept-loss {target} --history \
              {history} --records {records}`"
         ),
-        action: "if a second server writes to this target, stop it first",
+        action: match kind {
+            LossKind::Unproven if *is_old => {
+                "backups of version 0.3 do not show a rollback. If this server was never rolled back to a machine snapshot, it lacks \
+                 nothing: run the accept-loss command"
+            }
+            _ => "if a second server writes to this target, stop it first",
+        },
     }
+}
+
+/// Legal holds that a rollback has undone, unless the alarm of a last copy counts them.
+fn holds_lost(looks: &[&Look]) -> Option<Alarm> {
+    let counted = |look: &&Look| look.losses.iter().map(|loss| loss.holds).max().unwrap_or(0);
+    let lost = looks.iter().map(|look| look.holds_lost).max()?;
+    (lost > looks.iter().map(counted).max()?).then(|| Alarm {
+        code: "hold_lost",
+        target: None,
+        text: format!("{lost} legal holds that were placed earlier are missing on this server, as after a rollback"),
+        action: "place them again with `holdfast hold place`: until then, deleted and expired messages are not preserved",
+    })
 }
 
 fn vanished(target: &str, look: &Look) -> Option<Alarm> {

@@ -18,14 +18,18 @@ fn is_repaired(survey: &Survey, at_ms: u64) -> bool {
     survey.contents.statements().iter().any(|(_, statement)| **statement == Statement::Repaired { at_ms })
 }
 
-/// The damage that the target's markers report, with the time at which each was found.
+/// The damage that the target's markers and its note report, with the time at which each was found.
 fn unrepaired(survey: &Survey) -> Vec<(u64, String)> {
     let own = survey.contents.statements().into_iter().filter(|(cluster, _)| *cluster == survey.server.cluster);
     let found = own.filter_map(|(_, statement)| match statement {
         Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    found.collect()
+    let noted =
+        survey.contents.damage_noted_ms.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
+    found
+        .chain(noted.map(|at_ms| (at_ms, "a verification or a drill without the server has failed".to_owned())))
+        .collect()
 }
 
 /// Learns what other nodes have found or repaired, and what was found on a disk before it was away.

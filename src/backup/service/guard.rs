@@ -103,7 +103,8 @@ impl BackupService {
                 repository.pin_last_copy(&contents.listed[loss.last].name)?;
             }
         }
-        Ok(self.mark_holds(repository, survey)?)
+        self.mark_holds(repository, survey)?;
+        Ok(survey.to_adopt().map_or(Ok(()), |adopted| self.mark(repository, survey, adopted))?)
     }
 
     /// Notes each legal hold on the target, so that a server which has lost the hold itself learns of it.

@@ -3,7 +3,6 @@
 
 use std::path::Path;
 
-use holdfast_base::ops::durable_file::{create_private_dir, write_private};
 use holdfast_core::rows::{BackupPlace, BackupTarget};
 use serde::{Deserialize, Serialize};
 
@@ -116,12 +115,11 @@ fn open_losses(survey: &Survey) -> impl Iterator<Item = &Loss> {
 
 impl Inventory {
     fn read(scratch: &Path) -> Self {
-        std::fs::read(scratch.join(FILE)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+        crate::scratch::read(scratch, FILE).unwrap_or_default()
     }
 
     fn write(&self, scratch: &Path) -> std::io::Result<()> {
-        create_private_dir(scratch)?;
-        write_private(&scratch.join(FILE), &serde_json::to_vec(self)?)
+        crate::scratch::write(scratch, FILE, self)
     }
 
     /// Compares a new listing with the last one, and stores the result. `rules` say what pruning may have removed without a note.

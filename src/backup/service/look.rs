@@ -227,6 +227,8 @@ pub(super) struct Look {
     pub others: Vec<Seen>,
     /// What they have and this server lacks, unless an admin has given it up.
     pub losses: Vec<SeenLoss>,
+    /// How many legal holds this server has lost.
+    pub holds_lost: usize,
     /// The names of the backups that have vanished.
     pub vanished: Vec<String>,
     /// The ID of this server's restore, while the original server may still be using the target.
@@ -259,6 +261,8 @@ pub(super) struct SeenLoss {
     /// How many legal holds are among them.
     pub holds: usize,
     pub kind: LossKind,
+    /// Version 0.3 or earlier made them.
+    pub is_old: bool,
 }
 
 /// What the reports of drills say.
@@ -320,6 +324,7 @@ impl Look {
                 records: loss.records,
                 holds: survey.holds_lacking(loss),
                 kind: loss.kind,
+                is_old: !contents.manifest(loss.last)?.knows_histories(),
             })
         });
         let newest = own.clone().next_back();
@@ -329,6 +334,7 @@ impl Look {
             log_firsts: own.filter_map(|at| Some(contents.manifest(at)?.log_first)).collect(),
             others: others.map(|at| Seen::surveyed(survey, at)).collect(),
             losses: losses.collect(),
+            holds_lost: survey.holds_lost(),
             vanished: inventory.lost(),
             unconfirmed: survey.is_unconfirmed().then_some(survey.server.restore),
             has_history: newest.is_some_and(|at| survey.is_since_restore(at)),

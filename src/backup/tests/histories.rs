@@ -4,6 +4,7 @@ use jiff::tz::TimeZone;
 
 use super::*;
 use crate::manifest::Manifest;
+use crate::repository::markers::Marker;
 use crate::repository::survey::{Server, Survey, Verdict};
 use crate::repository::{Keep, Policy, PruneOptions};
 
@@ -125,6 +126,38 @@ fn a_repository_that_version_0_3_has_mixed_is_adopted_and_loses_nothing() {
     rolled_back.traffic(1);
     rolled_back.full();
     assert_eq!([rolled_back.prune_to_one(true), rolled_back.prune_to_one(false)], [[5, 20, 22]; 2]);
+}
+
+#[test]
+fn a_backup_of_version_0_3_that_pruning_has_cut_off_is_kept_unless_it_was_proven_before() {
+    let mut rig = Rig::new();
+    rig.traffic(30);
+    rig.full_of_0_3(&rig, 1);
+    let mut rolled_back = rig.copy(20, "rolled back");
+    for second in 2..=3 {
+        rolled_back.traffic(100);
+        rolled_back.full_of_0_3(&rig, second);
+    }
+    let remove = |at: usize| {
+        let manifest = rig.repository.list(None).unwrap().remove(at).manifest.unwrap();
+        rig.repository.place().remove(&manifest.path()).unwrap();
+    };
+    // The first backup after the rollback.
+    remove(1);
+    rolled_back.trim();
+    for _ in 0..2 {
+        rolled_back.traffic(100);
+        rolled_back.full();
+    }
+    rolled_back.trim();
+    let survey = rolled_back.survey();
+    assert_eq!(survey.verdicts, [Verdict::Unproven, Verdict::Own, Verdict::Own, Verdict::Own]);
+    Marker::store(rig.repository.place(), (&survey.server.cluster, &rig.source.signer), survey.to_adopt().unwrap())
+        .unwrap();
+    remove(2);
+    let survey = rolled_back.survey();
+    assert_eq!((survey.to_adopt(), survey.verdicts), (None, vec![Verdict::Unproven, Verdict::Own, Verdict::Own]));
+    assert_eq!(rolled_back.prune_to_one(false), [30, 420]);
 }
 
 #[test]

@@ -80,11 +80,11 @@ fn show(outcome: &JobOutcome, output: &Output) -> Result<(), CliError> {
 
 pub(super) fn verify(place: &Place, backup: Option<&str>, output: &Output) -> Result<(), CliError> {
     let names = backup.map(|name| vec![name.to_owned()]);
-    let report = with_repository(place, |repository, watch| {
-        repository.verify(names.as_deref(), watch).map_err(CliError::failed)
+    let outcome = with_repository(place, |repository, watch| {
+        let mut outcome = verified(&repository.verify(names.as_deref(), watch).map_err(CliError::failed)?);
+        outcome.lines.extend(outcome.code.is_some().then(|| crate::cli::drill::report_damage(repository)));
+        Ok(outcome)
     })?;
-    let mut outcome = verified(&report);
-    outcome.lines.extend(outcome.code.is_some().then(|| crate::cli::drill::DAMAGE_ADVICE.to_owned()));
     show(&outcome, output)
 }
 

@@ -11973,7 +11973,7 @@ export interface components {
          * @description Why something is not merged.
          * @enum {string}
          */
-        MergeReason: "deleted_here" | "deleted_in_source" | "erased" | "expired" | "changed_here" | "only_add" | "marks" | "file_missing" | "file_skipped" | "too_large" | "evidence_uncovered" | "evidence_released" | "maybe_deleted" | "records_unplaced" | "unreadable" | "holds_missing" | "erasures_missing" | "policies_missing";
+        MergeReason: "deleted_here" | "deleted_in_source" | "erased" | "expired" | "changed_here" | "only_add" | "marks" | "former_members" | "file_missing" | "file_skipped" | "too_large" | "evidence_uncovered" | "evidence_released" | "maybe_deleted" | "records_unplaced" | "unreadable" | "holds_missing" | "erasures_missing" | "policies_missing";
         /** @description What a merge has done, or would do. */
         MergeReport: {
             /** @description The usernames in the source of the accounts that are added. They are disabled and have no password. */
@@ -11989,6 +11989,8 @@ export interface components {
         };
         /** @description What to merge: a backup, a quarantine or a data directory. */
         MergeRequest: {
+            /** @description Also merge into private conversations that have a member who left in the source. */
+            allow_former_members?: boolean;
             /** @description The name of a backup, in `target` or in `directory`. */
             backup?: string | null;
             /** @description The absolute path of a data directory that no server uses. */

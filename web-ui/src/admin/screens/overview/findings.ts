@@ -46,6 +46,7 @@ export const FINDINGS: Record<string, ActName> = {
   records_lost: "backups",
   records_unmerged: "pair",
   backup_last_copy: "stored_backups",
+  hold_lost: "retention",
   backups_vanished: "stored_backups",
   no_active: "pair",
   not_taken_over: "pair",

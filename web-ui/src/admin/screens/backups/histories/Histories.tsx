@@ -12,7 +12,7 @@ import { useStatus } from "../data";
 import { type Axis, type Lane, layOut } from "./axis";
 import { lastSecond } from "./coverage";
 import { AcceptVanished, ConfirmReplacement, GiveUpRecords } from "./decisions";
-import { Relation, recordsText } from "./labels";
+import { lossOf, Relation, recordsText } from "./labels";
 import { SpanList } from "./SpanList";
 import { TimeAxis } from "./TimeAxis";
 
@@ -88,10 +88,14 @@ function HistoryItem({ axis, lane, target, backups }: { axis: Axis; lane: Lane }
   const { history, branch } = lane;
   const { id, relation, parent, records_lacking: count, organisation } = history;
   const isGivenUp = relation === "accepted" || relation === "held";
-  const isGuarded = backups.some((backup) => backup.history === id && backup.last_copy);
+  const guarded = backups.filter((backup) => backup.history === id && backup.last_copy).map(({ name }) => name);
   // The server's own history keeps its count, and its relation, after the records were given up.
-  const canGiveUp = !isGivenUp && (relation !== "current" || isGuarded);
-  const meaning = relation === "current" && count > 0 && isGuarded ? "lost" : relation;
+  const canGiveUp = !isGivenUp && (relation !== "current" || guarded.length > 0);
+  const isProven = useStatus().data?.alarms.some(
+    (alarm) => alarm.code === "backup_last_copy" && alarm.target === target && lossOf(alarm)?.id === id,
+  );
+  const meaning = relation === "current" && count > 0 && canGiveUp ? (isProven ? "lost" : "unproven") : relation;
+  const source = guarded.sort().pop() ?? history.newest;
   const origin = [
     t(`backups.histories.origin.${history.origin}`),
     branch && parent ? t("backups.histories.branch", { parent: nameOf(parent), time: exactDate(branch.ms) }) : "",
@@ -113,7 +117,7 @@ function HistoryItem({ axis, lane, target, backups }: { axis: Axis; lane: Lane }
           <Button
             size="xs"
             variant={canGiveUp ? "filled" : "default"}
-            onClick={() => change({ tab: "restore", what: "merge", target, backup: history.newest }, { back: true })}
+            onClick={() => change({ tab: "restore", what: "merge", target, backup: source }, { back: true })}
           >
             {t("backups.histories.merge")}
           </Button>

@@ -3,7 +3,7 @@ import type { TFunction } from "i18next";
 import { useTranslation } from "react-i18next";
 import { exactDate, number } from "../../../../i18n/format";
 import { State, type Tone } from "../../../ui/State";
-import type { History, Span } from "../calls";
+import type { Alarm, History, Span } from "../calls";
 import { firstSecond, lastSecond } from "./coverage";
 
 const TONES: Record<NonNullable<History["relation"]>, Tone> = {
@@ -37,3 +37,9 @@ export function useSpanText(): (span: Span) => string {
 /** "1,204 records" */
 export const recordsText = (t: TFunction, count: number): string =>
   t("backups.histories.records", { count, number: number(count) });
+
+/** The history that an alarm is about. One target can have an alarm of the same code for each, and only the text names it. */
+export function lossOf({ text }: Alarm): { id: string; records: number } | null {
+  const [, id, records] = /--history (\S+) --records (\d+)/.exec(text) ?? [];
+  return id ? { id, records: Number(records) } : null;
+}

@@ -8,7 +8,7 @@ import { type Params, useAddress, useGoTo } from "../../../address";
 import type { Alarm } from "../calls";
 import { useJobs, useStatus } from "../data";
 import { AcceptVanished, ConfirmReplacement } from "../histories/decisions";
-import { recordsText } from "../histories/labels";
+import { lossOf, recordsText } from "../histories/labels";
 
 /** Where each alarm is dealt with, and the name of the button that leads there. */
 const WAYS: Record<
@@ -30,12 +30,6 @@ const WAYS: Record<
   drill_key_missing: { button: "drill", to: { tab: "drills" } },
   drill_too_old: { button: "drill", to: { tab: "drills" } },
 };
-
-/** The history that an alarm is about. One target can have an alarm of the same code for each, and only the text names it. */
-function lossOf({ text }: Alarm): { id: string; records: number } | null {
-  const [, id, records] = /--history (\S+) --records (\d+)/.exec(text) ?? [];
-  return id ? { id, records: Number(records) } : null;
-}
 
 export function Alarms({ alarms }: { alarms: readonly Alarm[] }) {
   if (alarms.length === 0) return null;

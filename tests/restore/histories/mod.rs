@@ -1,5 +1,8 @@
 //! The life of a repository: what is reported as done restores, and no last copy is pruned.
 
+mod damage;
+mod spares;
+
 use std::path::{Path, PathBuf};
 
 use holdfast_base::clock::now_ms;
@@ -220,40 +223,6 @@ async fn another_installation_is_refused_and_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_spare_that_gives_no_answer_backs_up_beside_the_original_and_changes_nothing_of_it() {
-    let office = Office::open().await;
-    let anna = office.owner.invite("member", &[&office.channel]).await;
-    anna.say(&office.channel, "Anna's").await;
-    let shared = office.back_up(false).await;
-    let data = office.place.path().join("spare");
-    restore(&office.folder(), &data).run().await.expect(0);
-    let spare = Server::start(options().data(&data)).await;
-    let tester = office.sign_in(&spare).await;
-    let request =
-        run(&spare, &format!("--json retention erase {} --delete-messages --reason Test", anna.username)).await;
-    let request: Value = serde_json::from_str(&request).unwrap();
-    run(&spare, &format!("retention approve {}", request["id"].as_str().unwrap())).await;
-    tester.until_texts(&office.channel, &["first"]).await;
-    back_up_on(&tester.api, "disk", false).await;
-    tester.say(&office.channel, "test").await;
-    office.say("production").await;
-    let both = moment().await;
-    office.back_up(false).await;
-    back_up_on(&tester.api, "disk", true).await;
-    run(&spare, "backup prune disk").await;
-    assert!(tester.finding("restore_unconfirmed").await.is_some());
-    drop(spare);
-
-    assert!(office.keeps(&shared).await);
-    for more in [&[][..], &["--to-time", &both]] {
-        assert_eq!(office.restored(more).await.unwrap(), ["first", "Anna's", "production"], "{more:?}");
-    }
-    let copy = office.history("restored_copy").await;
-    assert_eq!((office.alarms().await, &copy["backups"]), (vec!["backup_other_history".to_owned()], &json!(1)));
-    assert_eq!(office.restored(&["--history", copy["id"].as_str().unwrap()]).await.unwrap(), ["first", "test"]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn listed_times_restore_behind_gaps_and_restores_whole_or_as_deleted_messages() {
     let mut office = Office::open().await;
     let message = office.owner.say(&office.channel, "contract").await;
@@ -311,53 +280,6 @@ async fn the_admin_chooses_between_two_servers_that_wrote_at_the_same_time() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn vanished_backups_and_a_failed_drill_stay_alarms_after_a_new_backup() {
-    let office = Office::open().await;
-    let chunk =
-        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
-    let mut bytes = std::fs::read(&chunk).unwrap();
-    bytes[20] ^= 1;
-    std::fs::write(&chunk, bytes).unwrap();
-    refused(&office.server, "backup drill disk").await;
-    office.back_up(false).await;
-    run(&office.server, "backup prune disk").await;
-    assert_eq!(office.alarms().await, ["drill_failed"]);
-    run(&office.server, "backup drill disk").await;
-    assert_eq!(office.alarms().await, [""; 0]);
-
-    for file in Vec::from_iter(office.folder().join("manifests").read_dir().unwrap()) {
-        let path = file.unwrap().path();
-        std::fs::rename(&path, path.with_extension("locked")).unwrap();
-    }
-    office.back_up(false).await;
-    assert_eq!(office.owner.finding("backups_vanished").await.unwrap()["level"], "critical");
-    refused(&office.server, "backup accept-loss disk --vanished 9").await;
-    run(&office.server, "backup accept-loss disk --vanished 1").await;
-    assert_eq!(office.alarms().await, [""; 0]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_damaged_log_stops_no_backup() {
-    let mut office = Office::open().await;
-    for text in ["a sector goes bad here", "last"] {
-        office.say(text).await;
-    }
-    office.server.stop().await;
-    let segments = office.server.data().join("log").read_dir().unwrap().map(|file| file.unwrap().path());
-    let segment = segments.filter(|path| path.extension().is_some_and(|end| end == "seg")).max().unwrap();
-    let at = std::fs::read(&segment).unwrap().windows(8).position(|bytes| bytes == b"a sector").unwrap();
-    let file = std::fs::OpenOptions::new().write(true).open(&segment).unwrap();
-    std::os::unix::fs::FileExt::write_all_at(&file, b"A", at as u64).unwrap();
-    office.server.start_again().await;
-    office.owner = office.sign_in(&office.server).await;
-
-    assert!(run(&office.server, "backup now").await.contains("the log cannot be read"));
-    office.say("afterwards").await;
-    assert!(run(&office.server, "backup now").await.contains("it goes on from"), "the damage is behind it");
-    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "a sector goes bad here", "last", "afterwards"]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn promote_counts_the_records_that_a_target_has_and_names_one_that_is_gone() {
     let (mut pair, place) = (Pair::start(PairOptions::default()).await, tempfile::tempdir().unwrap());
     let active = pair.protected().await;
@@ -399,32 +321,6 @@ async fn a_backup_of_a_standby_that_was_filled_from_a_snapshot_joins_those_of_th
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_second_spare_is_told_from_the_first() {
-    let office = Office::open().await;
-    for name in ["one", "two"] {
-        office.say(name).await;
-        office.back_up(true).await;
-        let (last, data) = (office.back_up(true).await, office.place.path().join(name));
-        restore(&office.folder(), &data).run().await.expect(0);
-        let spare = Server::start(options().data(&data)).await;
-        run(&spare, "backup set --keep-hourly 0").await;
-        for _ in 0..2 {
-            office.sign_in(&spare).await.say(&office.channel, "test").await;
-            run(&spare, "backup now").await;
-        }
-        assert!(office.sign_in(&spare).await.finding("restore_unconfirmed").await.is_some(), "{name}");
-        run(&spare, "backup now --full").await;
-        run(&spare, "backup prune disk").await;
-        assert!(office.folder().join(format!("manifests/{last}.json")).exists(), "{name}");
-        drop(spare);
-        for _ in 0..20 {
-            office.say("production").await;
-        }
-        office.back_up(false).await;
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_replacement_that_was_given_up_is_not_restored_even_if_its_clock_was_ahead() {
     let (clock, mut office) = (Clock::new(), Office::open().await);
     let data = office.place.path().join("replacement");
@@ -462,26 +358,6 @@ async fn daily_backups_are_kept_after_one_with_a_clock_that_was_ahead() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pinned_backup_that_is_gone_and_one_that_lacks_a_part_have_vanished() {
-    let office = Office::open().await;
-    let pinned = office.back_up(true).await;
-    run(&office.server, &format!("backup pin disk {pinned}")).await;
-    run(&office.server, "backup set --keep-last 2").await;
-    for text in ["second", "third"] {
-        office.say(text).await;
-        office.back_up(true).await;
-    }
-    run(&office.server, "backup prune disk").await;
-    std::fs::remove_file(office.folder().join(format!("manifests/{pinned}.json"))).unwrap();
-    std::fs::remove_dir_all(office.folder().join("snapshots")).unwrap();
-    run(&office.server, "backup set --keep-last 3").await;
-    office.back_up(false).await;
-    assert_eq!(office.alarms().await, ["backups_vanished"]);
-    run(&office.server, "backup accept-loss disk --vanished 3").await;
-    assert_eq!(office.alarms().await, [""; 0]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_hold_that_was_rolled_back_is_named_and_must_be_placed_again() {
     let mut office = Office::open().await;
     let place = format!("hold place Case --channel {}", office.channel);
@@ -504,23 +380,6 @@ async fn a_hold_that_was_rolled_back_is_named_and_must_be_placed_again() {
     office.back_up(true).await;
     run(&office.server, &format!("backup prune --from {} --keep-last 1", office.folder().display())).await;
     assert!(office.keeps(&last).await);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_failed_drill_is_an_alarm_when_the_target_does_not_take_its_report() {
-    let office = Office::open().await;
-    let chunk =
-        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
-    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
-    let drills = office.folder().join("drills");
-    std::os::unix::fs::symlink("nowhere", &drills).unwrap();
-    assert!(refused(&office.server, "backup drill disk").await.contains("could not be stored"));
-    std::fs::remove_file(drills).unwrap();
-    office.back_up(false).await;
-    run(&office.server, "backup prune disk").await;
-    assert_eq!(office.alarms().await, ["drill_failed"]);
-    run(&office.server, "backup drill disk").await;
-    assert_eq!(office.alarms().await, [""; 0]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -564,26 +423,6 @@ async fn times_restore_after_a_clock_that_was_ahead() {
     assert_eq!(office.restored(&["--to-time", &before]).await.unwrap(), ["first"]);
     assert_eq!(office.restored(&["--to-time", &after]).await.unwrap(), ["first", "ahead", "corrected"]);
     assert!(office.history("current").await["spans"][0]["to_ms"].as_u64().unwrap() <= now_ms());
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn damage_that_one_node_finds_is_avoided_by_the_other_and_stays_an_alarm() {
-    let pair = PairOptions::alone();
-    let office = Office::open_with(pair.server(0)).await;
-    run(&office.server, "backup set --keep-last 9").await;
-    let chunk =
-        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
-    let standby = join(&office.server, pair.server(1)).await;
-    until("it is filled", async || (pair_status(office.server.data()).await?["protected"] == true).then_some(())).await;
-    run(&standby, "backup now").await;
-    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
-    refused(&office.server, "backup verify disk").await;
-    assert!(run(&standby, "backup now").await.contains("the newest backup is damaged"));
-    assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
-    let status = admin_get(standby.data(), "/api/v1/admin/backups").await.unwrap();
-    assert_eq!(status["alarms"][0]["code"], "backups_vanished", "{status}");
-    run(&office.server, "backup prune disk").await;
-    assert!(!office.alarms().await.contains(&"backup_damaged".to_owned()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -645,23 +484,6 @@ async fn times_restore_after_a_clock_that_was_behind() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn damage_is_repaired_when_its_disk_returns() {
-    let office = Office::open().await;
-    let chunk =
-        office.folder().join("snapshots").read_dir().unwrap().next().unwrap().unwrap().path().join("000001.zst");
-    std::fs::write(&chunk, vec![0; chunk.metadata().unwrap().len() as usize]).unwrap();
-    refused(&office.server, "backup verify disk").await;
-    let away = office.place.path().join("away");
-    std::fs::rename(office.folder(), &away).unwrap();
-    std::fs::create_dir(office.folder()).unwrap();
-    office.back_up(false).await;
-    copy(&away, &office.folder());
-    office.say("second").await;
-    office.back_up(false).await;
-    assert_eq!(office.restored(&[]).await.unwrap(), ["first", "second"]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_history_whose_end_was_given_up_is_the_default_until_the_server_has_another() {
     let mut office = Office::open().await;
     run(&office.server, "backup set --keep-last 9").await;
@@ -697,23 +519,6 @@ async fn the_older_backups_of_a_replaced_history_stay_the_servers_own_when_its_n
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_server_avoids_the_damage_that_the_original_has_found() {
-    let mut office = Office::open().await;
-    let last = office.back_up(true).await;
-    let spare = office.place.path().join("spare");
-    restore(&office.folder(), &spare).argument("--backup").argument(&last).run().await.expect(0);
-    for folder in office.folder().join("snapshots").read_dir().unwrap() {
-        std::fs::write(folder.unwrap().path().join("000001.zst"), "damaged").unwrap();
-    }
-    refused(&office.server, "backup verify disk").await;
-    office.server.stop().await;
-    let server = Server::start(options().data(&spare)).await;
-    run(&server, "backup now").await;
-    assert!(office.sign_in(&server).await.finding("backup_damaged").await.is_some());
-    assert_eq!(office.restored(&[]).await.unwrap(), ["first"]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn the_standby_of_a_pair_that_was_rolled_back_goes_on_making_backups() {
     let pair = PairOptions::alone();
     let mut office = Office::open_with(pair.server(0)).await;
@@ -736,4 +541,20 @@ async fn the_standby_of_a_pair_that_was_rolled_back_goes_on_making_backups() {
         }
         assert!(run(&standby, "backup now").await.contains("stored up to"), "{put_back}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_that_no_backup_has_is_missed_after_a_rollback() {
+    let mut office = Office::open().await;
+    let place = format!("hold place Case --channel {}", office.channel);
+    office.snapshot(false).await;
+    run(&office.server, &place).await;
+    run(&office.server, "backup verify disk").await;
+    assert_eq!(office.alarms().await, [""; 0]);
+    office.snapshot(true).await;
+    office.back_up(true).await;
+    assert_eq!(office.owner.finding("hold_lost").await.unwrap()["level"], "critical");
+    run(&office.server, &place).await;
+    office.back_up(false).await;
+    assert_eq!(office.alarms().await, [""; 0]);
 }
