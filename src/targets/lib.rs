@@ -17,6 +17,7 @@ mod walk;
 mod webdav;
 mod xml;
 
+use std::collections::HashSet;
 use std::fmt;
 use std::io::Read;
 use std::path::Path;
@@ -327,7 +328,7 @@ impl Target {
     pub fn list(&self, prefix: &str) -> Result<Vec<Stored>, TargetError> {
         let prefix = checked(prefix)?;
         let mut found = match &self.place {
-            Place::Directory { folder, .. } => folder.list(self.waiting(), prefix)?,
+            Place::Directory { folder, .. } => folder.list(self.waiting(), prefix, &mut HashSet::new())?,
             Place::S3(bucket) => {
                 let listed = self.runtime.block_on(bucket.list(prefix));
                 listed.map_err(|error| TargetError::from_opendal("list", prefix, &error))?
@@ -340,6 +341,17 @@ impl Target {
         };
         found.sort_by(|a, b| a.path.cmp(&b.path));
         Ok(found)
+    }
+
+    /// The files below `prefix` that are not in `known`, in no order. The others are taken out of `known`, so what stays there is gone.
+    ///
+    /// # Errors
+    /// As [`list`](Self::list).
+    pub fn list_new(&self, prefix: &str, known: &mut HashSet<String>) -> Result<Vec<Stored>, TargetError> {
+        match &self.place {
+            Place::Directory { folder, .. } => folder.list(self.waiting(), checked(prefix)?, known),
+            _ => Ok(self.list(prefix)?.into_iter().filter(|file| !known.remove(&file.path)).collect()),
+        }
     }
 
     /// Removes a file. Fine when it is gone already.

@@ -23,7 +23,7 @@ impl Run<'_> {
         self.meter.begin(Phase::Finishing, 0, 0);
         let (place, name) = (self.repository.place(), manifest.name());
         place.settle()?;
-        let contents = self.repository.contents(Some(&self.cache))?;
+        let contents = self.repository.contents_by_name(&self.cache)?;
         self.require_sole_writer(&contents, manifest)?;
         chain::check_log(manifest).map_err(unrestorable)?;
         self.check_restore(&contents, Some(manifest), written)?;
@@ -91,10 +91,10 @@ impl Run<'_> {
 
     /// Finds the new backup as a restore would.
     fn read_back(&self, (name, path): (&str, &str), bytes: &[u8]) -> Result<(), BackupError> {
-        let mut contents = self.repository.contents(Some(&self.cache))?;
+        let mut contents = self.repository.contents_by_name(&self.cache)?;
         if contents.find(name).is_none() {
             seen::look_for(self.repository.place(), &[(path, bytes.len() as u64)], &self.meter)?;
-            contents = self.repository.contents(Some(&self.cache))?;
+            contents = self.repository.contents_by_name(&self.cache)?;
         }
         let found = chain(&contents.listed, name).map_err(unrestorable)?;
         match found.last().is_some_and(|(item, _)| item.blake3 == blake3::hash(bytes).to_hex().as_str()) {

@@ -101,10 +101,10 @@ impl std::error::Error for ChainError {}
 /// # Errors
 /// [`ChainError`] naming the first manifest that is not right.
 pub fn chain<'a>(listed: &'a [Listed], name: &str) -> Result<Vec<(&'a Listed, &'a Manifest)>, ChainError> {
-    let find = |name: &str| find(listed, name).map(|at| &listed[at]);
-    let mut item = find(name).ok_or_else(|| ChainError::NotFound(name.to_owned()))?;
+    let mut at = find(listed, name).ok_or_else(|| ChainError::NotFound(name.to_owned()))?;
     let mut found: Vec<(&Listed, &Manifest)> = Vec::new();
     loop {
+        let item = &listed[at];
         let manifest = item
             .manifest
             .as_ref()
@@ -120,18 +120,23 @@ pub fn chain<'a>(listed: &'a [Listed], name: &str) -> Result<Vec<(&'a Listed, &'
         }
         let missing = |missing: &str| ChainError::Missing { missing: missing.to_owned(), of: item.name.clone() };
         let previous = manifest.previous.as_ref().ok_or_else(|| missing("a full backup"))?;
-        let below = find(&previous.name).ok_or_else(|| missing(&previous.name))?;
+        at = find_from(listed, at, &previous.name).ok_or_else(|| missing(&previous.name))?;
+        let below = &listed[at];
         // Names grow along a chain: without this a forged one could go round for ever.
         if below.blake3 != previous.blake3 || below.name >= item.name {
             return Err(ChainError::Exchanged { name: below.name.clone(), of: item.name.clone() });
         }
-        item = below;
     }
 }
 
 /// The position of a backup in a listing.
 pub(crate) fn find(listed: &[Listed], name: &str) -> Option<usize> {
     listed.binary_search_by(|one| one.name.as_str().cmp(name)).ok()
+}
+
+/// The same for the predecessor of the backup at `at`, which is usually right before it.
+pub(super) fn find_from(listed: &[Listed], at: usize, name: &str) -> Option<usize> {
+    at.checked_sub(1).filter(|before| listed[*before].name == name).or_else(|| find(listed, name))
 }
 
 fn joins((above, of): (&Listed, &Manifest), (item, manifest): (&Listed, &Manifest)) -> Result<(), ChainError> {

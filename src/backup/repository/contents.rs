@@ -45,8 +45,30 @@ impl Memory {
     /// Brings the contents up to date.
     pub(super) fn refresh(&self, place: &dyn Place, cache: Option<&Cache>) -> Result<Arc<Contents>, TargetError> {
         // Not under the lock: a target that hangs must not hold up other callers.
+        self.update(self.latest(), manifest_files(place)?, place, cache)
+    }
+
+    /// The same during a run, which has just refreshed them: it looks only for manifests that were added or removed.
+    pub(super) fn refresh_names(&self, place: &dyn Place, cache: Option<&Cache>) -> Result<Arc<Contents>, TargetError> {
         let known = self.latest();
-        let changes = Changes::fetch(&known, place, cache)?;
+        let mut gone = HashSet::from_iter(known.files.iter().map(|file| file.path.clone()));
+        let added = only_manifests(place.list_new("manifests", &mut gone)?);
+        if added.is_empty() && gone.is_empty() {
+            return Ok(known);
+        }
+        let kept = known.files.iter().filter(|file| !gone.contains(&file.path));
+        let files = only_manifests(kept.cloned().chain(added).collect());
+        self.update(known, files, place, cache)
+    }
+
+    fn update(
+        &self,
+        known: Arc<Contents>,
+        files: Vec<Stored>,
+        place: &dyn Place,
+        cache: Option<&Cache>,
+    ) -> Result<Arc<Contents>, TargetError> {
+        let changes = Changes::fetch(&known, files, place, cache)?;
         if changes.is_empty(&known) {
             return Ok(known);
         }
@@ -84,10 +106,13 @@ fn name_of(file: &Stored) -> Option<&str> {
 
 /// The files of the manifests, sorted by the backups' names.
 pub(super) fn manifest_files(place: &dyn Place) -> Result<Vec<Stored>, TargetError> {
-    let mut files = place.list("manifests")?;
+    Ok(only_manifests(place.list("manifests")?))
+}
+
+fn only_manifests(mut files: Vec<Stored>) -> Vec<Stored> {
     files.retain(|file| name_of(file).is_some());
     files.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
-    Ok(files)
+    files
 }
 
 /// The newest backups, without pins, drills or any copy on this machine.
@@ -105,8 +130,12 @@ pub(super) fn names(files: &[Stored]) -> impl Iterator<Item = &str> {
 }
 
 impl Changes {
-    fn fetch(known: &Contents, place: &dyn Place, cache: Option<&Cache>) -> Result<Self, TargetError> {
-        let files = manifest_files(place)?;
+    fn fetch(
+        known: &Contents,
+        files: Vec<Stored>,
+        place: &dyn Place,
+        cache: Option<&Cache>,
+    ) -> Result<Self, TargetError> {
         let mut earlier = known.files.iter().zip(&known.listed).peekable();
         let mut wanted = Vec::new();
         for (at, file) in files.iter().enumerate() {
@@ -231,7 +260,7 @@ impl Contents {
     /// [`TargetError`] when the target does not answer; a damaged document is no error.
     pub fn read(place: &dyn Place) -> Result<Self, TargetError> {
         let empty = Self::default();
-        Ok(Changes::fetch(&empty, place, None)?.apply(empty))
+        Ok(Changes::fetch(&empty, manifest_files(place)?, place, None)?.apply(empty))
     }
 
     /// Leaves out what a key with another fingerprint has signed.

@@ -8,7 +8,7 @@ use holdfast_core::failover::Epoch;
 use holdfast_core::ids::first_id_at;
 
 use super::Listed;
-use super::chain::{check_log, find};
+use super::chain::{check_log, find_from};
 use super::markers::{Acceptance, Beginning, Statement};
 use crate::limits::RESTORE_EPOCH_STEP;
 use crate::manifest::{BackupKind, Manifest};
@@ -133,8 +133,7 @@ impl Histories {
 
     fn add(&mut self, listed: &[Listed], at: usize, manifest: &Manifest) {
         let before = manifest.previous.as_ref().and_then(|previous| {
-            let is_last = at > 0 && listed[at - 1].name == previous.name;
-            let found = if is_last { at - 1 } else { find(&listed[..at], &previous.name)? };
+            let found = find_from(&listed[..at], at, &previous.name)?;
             let before = listed[found].manifest.as_ref().ok().filter(|_| listed[found].blake3 == previous.blake3)?;
             (before.cluster == manifest.cluster).then_some((found, before))
         });

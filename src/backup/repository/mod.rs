@@ -104,6 +104,11 @@ impl Repository {
         self.memory.refresh(self.place(), cache)
     }
 
+    /// The same for a run that has just read it: a manifest whose name is known counts as unchanged.
+    pub(crate) fn contents_by_name(&self, cache: &Cache) -> Result<Arc<Contents>, TargetError> {
+        self.memory.refresh_names(self.place(), Some(cache))
+    }
+
     /// Where it lies.
     #[must_use]
     pub fn place(&self) -> &dyn Place {

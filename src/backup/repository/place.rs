@@ -1,5 +1,6 @@
 //! What a repository needs of the place where it lies. [`Target`] is one; tests put failing ones in between.
 
+use std::collections::HashSet;
 use std::io::Read;
 
 use super::super::target::{Stored, Target, TargetError};
@@ -29,6 +30,14 @@ pub trait Place: Send + Sync {
     /// # Errors
     /// [`TargetError`].
     fn list(&self, prefix: &str) -> Result<Vec<Stored>, TargetError>;
+
+    /// See [`Target::list_new`].
+    ///
+    /// # Errors
+    /// [`TargetError`].
+    fn list_new(&self, prefix: &str, known: &mut HashSet<String>) -> Result<Vec<Stored>, TargetError> {
+        Ok(self.list(prefix)?.into_iter().filter(|file| !known.remove(&file.path)).collect())
+    }
 
     /// See [`Target::remove`].
     ///
@@ -80,6 +89,10 @@ impl Place for Target {
 
     fn list(&self, prefix: &str) -> Result<Vec<Stored>, TargetError> {
         Self::list(self, prefix)
+    }
+
+    fn list_new(&self, prefix: &str, known: &mut HashSet<String>) -> Result<Vec<Stored>, TargetError> {
+        Self::list_new(self, prefix, known)
     }
 
     fn remove(&self, path: &str) -> Result<(), TargetError> {

@@ -305,7 +305,8 @@ impl Board {
     /// One job.
     #[must_use]
     pub(super) fn one(&self, id: u64) -> Option<Job> {
-        self.list().into_iter().find(|job| job.id == id)
+        let inner = self.inner.lock();
+        inner.live.iter().map(|(job, _)| job).chain(&inner.ended).find(|job| job.id == id).cloned()
     }
 
     /// How many are at work.

@@ -1,5 +1,6 @@
 //! Reads folders of this machine. Must never give an incomplete list without an error.
 
+use std::collections::HashSet;
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
@@ -14,14 +15,22 @@ fn if_there<T>(found: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// The files and the folders directly in `folders`, with their paths below `root`. Links are not followed.
-pub(super) fn read_folders(root: &Path, folders: &[String]) -> io::Result<(Vec<Stored>, Vec<String>)> {
+/// The files and the folders directly in `folders`, with their paths below `root`. Links are not followed. A path in `known` is only taken
+/// out of it, which saves a system call.
+pub(super) fn read_folders(
+    root: &Path,
+    folders: &[String],
+    known: &mut HashSet<String>,
+) -> io::Result<(Vec<Stored>, Vec<String>)> {
     let (mut files, mut below) = (Vec::new(), Vec::new());
     for folder in folders {
         for entry in if_there(std::fs::read_dir(root.join(folder)))?.into_iter().flatten() {
             let entry = entry?;
-            let Some(found) = if_there(entry.metadata())? else { continue };
             let path = [folder, "/", &entry.file_name().to_string_lossy()].concat();
+            if !known.is_empty() && known.remove(&path) {
+                continue;
+            }
+            let Some(found) = if_there(entry.metadata())? else { continue };
             if found.is_dir() {
                 below.push(path);
             } else if found.is_file() {

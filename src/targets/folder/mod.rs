@@ -121,15 +121,22 @@ impl Folder {
         self.ask(waiting, Self::check)
     }
 
-    /// All files below `prefix`, in no order. A folder that is not there is empty.
-    pub(super) fn list(&self, waiting: (&Handle, Duration), prefix: &str) -> Result<Vec<Stored>, TargetError> {
+    /// The files below `prefix`, in no order. Those in `known` are taken out of it instead. A folder that is not there is empty.
+    pub(super) fn list(
+        &self,
+        waiting: (&Handle, Duration),
+        prefix: &str,
+        known: &mut HashSet<String>,
+    ) -> Result<Vec<Stored>, TargetError> {
         let (mut found, mut folders) = (Vec::new(), vec![prefix.to_owned()]);
         while !folders.is_empty() {
             // A few at a time, so that the time limit is one for a disk that hangs, and not for a large repository.
             let next = folders.split_off(folders.len().saturating_sub(LISTED_AT_ONCE));
-            let read = self.ask(waiting, move |folder| {
-                let read = list::read_folders(&folder.path, &next);
-                folder.check().map(|()| read)
+            let mut unseen = std::mem::take(known);
+            let read;
+            (read, *known) = self.ask(waiting, move |folder| {
+                let read = list::read_folders(&folder.path, &next, &mut unseen);
+                folder.check().map(|()| (read, unseen))
             })?;
             let (files, below) = read.map_err(|error| self.failed("list", prefix, &error))?;
             found.extend(files);
