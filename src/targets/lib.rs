@@ -17,12 +17,12 @@ mod walk;
 mod webdav;
 mod xml;
 
-use std::collections::HashSet;
 use std::fmt;
 use std::io::Read;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
+use foldhash::HashSet;
 use holdfast_base::workers;
 use opendal::layers::{RetryLayer, TimeoutLayer};
 use opendal::{ErrorKind, Operator, blocking, options, services};
@@ -328,7 +328,7 @@ impl Target {
     pub fn list(&self, prefix: &str) -> Result<Vec<Stored>, TargetError> {
         let prefix = checked(prefix)?;
         let mut found = match &self.place {
-            Place::Directory { folder, .. } => folder.list(self.waiting(), prefix, &mut HashSet::new())?,
+            Place::Directory { folder, .. } => folder.list(self.waiting(), prefix, &mut HashSet::default())?,
             Place::S3(bucket) => {
                 let listed = self.runtime.block_on(bucket.list(prefix));
                 listed.map_err(|error| TargetError::from_opendal("list", prefix, &error))?

@@ -14,7 +14,7 @@ use crate::error::BackupError;
 use crate::manifest::{BackupKind, HISTORIES, Manifest, ManifestError, Previous, time_of};
 use crate::repository::markers::{Beginning, Parent};
 use crate::repository::survey::{Survey, Verdict};
-use crate::repository::{Contents, Repository, chain};
+use crate::repository::{Contents, Repository};
 
 /// In the scratch folder: the ID of a history whose first backup is unfinished, so that the next run reuses its parts.
 const PENDING: &str = "new-history";
@@ -134,7 +134,7 @@ impl Base {
             "the keys to encrypt for have changed".to_owned()
         } else if tip.signer != source.signer.public_key() {
             "the newest backup was signed by another key".to_owned()
-        } else if let Err(error) = chain(&contents.listed, &tip.name()) {
+        } else if let Err(error) = contents.chain(&tip.name()) {
             error.to_string()
         } else {
             self.kind = BackupKind::Incremental;
@@ -172,8 +172,7 @@ impl Base {
         let Some(newest) = self.newest().filter(|_| self.kind == BackupKind::Incremental) else {
             return Ok(Vec::new());
         };
-        let found = chain(&contents.listed, newest).map_err(|error| BackupError::Unrestorable(error.to_string()))?;
-        Ok(found.into_iter().map(|(_, manifest)| manifest).collect())
+        contents.chain(newest).map_err(|error| BackupError::Unrestorable(error.to_string()))
     }
 
     /// Where a part of this history is stored.

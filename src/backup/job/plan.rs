@@ -24,7 +24,7 @@ use crate::limits::{BACKUP_EXTRA_BYTES_MAX, BACKUP_SAMPLED_FILES};
 
 /// Everything that manifests of the repository name.
 pub(super) struct Known<'a> {
-    parts: HashMap<&'a str, &'a Part>,
+    parts: foldhash::HashMap<&'a str, &'a Part>,
     /// Blobs as they are stored for these recipients.
     blobs: HashMap<BlobHash, BlobLine>,
     /// Those of the backups that an incremental one depends on.
@@ -52,7 +52,7 @@ impl<'a> Known<'a> {
     ) -> Result<Self, BackupError> {
         let mut known = Self {
             added,
-            parts: HashMap::new(),
+            parts: foldhash::HashMap::default(),
             blobs: HashMap::new(),
             in_chain: HashSet::new(),
             unusable: HashSet::new(),
@@ -61,7 +61,8 @@ impl<'a> Known<'a> {
             tag: recipients_tag(&keys),
             has_gaps: listed.iter().any(|item| item.manifest.is_err()),
         };
-        let chain: HashSet<*const Manifest> = chain.iter().map(|manifest| std::ptr::from_ref(*manifest)).collect();
+        let chain: foldhash::HashSet<*const Manifest> =
+            chain.iter().map(|manifest| std::ptr::from_ref(*manifest)).collect();
         for manifest in listed.iter().filter_map(|item| item.manifest.as_ref().ok()) {
             let same = manifest.recipients == keys;
             for part in &manifest.parts {

@@ -1,9 +1,10 @@
 //! Stored means seen again: what a run has written is looked for in the target's own listings, which every later run, restore and
 //! clean-up goes by. Must never take a target's word for it.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use foldhash::HashMap;
 use holdfast_base::workers;
 
 use super::super::error::BackupError;

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 use super::histories::Histories;
 use super::markers::{self, Marker, Statement};
-use super::{Cache, Drill, Listed, Place, damage_note, drills};
+use super::{Cache, ChainError, Drill, Listed, Place, chain, damage_note, drills};
 use crate::limits::{
     BACKUP_MANIFEST_BYTES_MAX, BACKUP_MANIFEST_BYTES_PER_PART, BACKUP_MARKER_BYTES_MAX, BACKUP_WORKERS_MAX,
 };
@@ -51,7 +51,7 @@ impl Memory {
     /// The same during a run, which has just refreshed them: it looks only for manifests that were added or removed.
     pub(super) fn refresh_names(&self, place: &dyn Place, cache: Option<&Cache>) -> Result<Arc<Contents>, TargetError> {
         let known = self.latest();
-        let mut gone = HashSet::from_iter(known.files.iter().map(|file| file.path.clone()));
+        let mut gone = foldhash::HashSet::from_iter(known.files.iter().map(|file| file.path.clone()));
         let added = only_manifests(place.list_new("manifests", &mut gone)?);
         if added.is_empty() && gone.is_empty() {
             return Ok(known);
@@ -92,7 +92,7 @@ impl Memory {
 struct Changes {
     files: Vec<Stored>,
     /// By path; `None`: it was removed after the listing.
-    manifests: HashMap<String, Option<Listed>>,
+    manifests: foldhash::HashMap<String, Option<Listed>>,
     markers: Vec<(Stored, Option<Marker>)>,
     pins: Vec<Stored>,
     drills: Option<(Vec<Stored>, Vec<Drill>)>,
@@ -176,6 +176,8 @@ impl Changes {
 
     fn apply(mut self, mut contents: Contents) -> Contents {
         let mut earlier = std::mem::take(&mut contents.files).into_iter().zip(std::mem::take(&mut contents.listed));
+        contents.listed.reserve(self.files.len());
+        contents.files.reserve(self.files.len());
         for file in self.files {
             let fetched = self.manifests.remove(&file.path);
             let Some(item) = fetched.unwrap_or_else(|| earlier.find(|(old, _)| *old == file).map(|(_, item)| item))
@@ -311,6 +313,19 @@ impl Contents {
     /// The manifest of a backup, unless it is damaged.
     pub(crate) fn manifest(&self, at: usize) -> Option<&Manifest> {
         self.listed[at].manifest.as_ref().ok()
+    }
+
+    /// What [`chain`] gives for a backup, without checking again what the histories have found whole.
+    pub(crate) fn chain(&self, name: &str) -> Result<Vec<&Manifest>, ChainError> {
+        let links = &self.histories.links;
+        let Some(at) = self.find(name).filter(|at| links[*at].is_whole) else {
+            return Ok(chain(&self.listed, name)?.into_iter().map(|(_, manifest)| manifest).collect());
+        };
+        let is_incremental = |at: &usize| self.manifest(*at).is_some_and(|one| one.kind == BackupKind::Incremental);
+        let newest_first = std::iter::successors(Some(at), |at| links[*at].ancestor.filter(|_| is_incremental(at)));
+        let mut manifests = Vec::from_iter(newest_first.filter_map(|at| self.manifest(at)));
+        manifests.reverse();
+        Ok(manifests)
     }
 
     /// The path of a backup's manifest.

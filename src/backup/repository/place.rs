@@ -1,7 +1,8 @@
 //! What a repository needs of the place where it lies. [`Target`] is one; tests put failing ones in between.
 
-use std::collections::HashSet;
 use std::io::Read;
+
+use foldhash::HashSet;
 
 use super::super::target::{Stored, Target, TargetError};
 

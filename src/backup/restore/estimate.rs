@@ -5,7 +5,7 @@ use utoipa::ToSchema;
 
 use crate::drill::DrillReport;
 use crate::limits::{RESTORE_DRILL_SCALE_MAX, RESTORE_FILE_BYTES_PER_MS, RESTORE_FIXED_MS, RESTORE_STATE_BYTES_PER_MS};
-use crate::repository::{Listed, chain};
+use crate::repository::Contents;
 
 /// The expected time of a restore, without rebuilding the search index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -34,9 +34,9 @@ impl RestoreEstimate {
     }
 
     /// For one backup; `None` if its chain is broken.
-    pub(crate) fn of(listed: &[Listed], name: &str, drill: Option<&DrillReport>) -> Option<Self> {
+    pub(crate) fn of(contents: &Contents, name: &str, drill: Option<&DrillReport>) -> Option<Self> {
         let (mut bytes, mut file_bytes) = (0, 0);
-        for (_, manifest) in chain(listed, name).ok()? {
+        for manifest in contents.chain(name).ok()? {
             bytes += manifest.parts.iter().map(|part| part.size).sum::<u64>();
             file_bytes += manifest.blob_bytes;
         }

@@ -80,7 +80,12 @@ impl Disk {
     /// Its backups that are gone although they should be kept.
     fn missed(&self, survey: &Survey, rules: &PruneOptions) -> Vec<String> {
         let contents = &survey.contents;
-        let is_gone = |name: &&String| contents.find(name).is_none();
+        // Both lists are sorted.
+        let mut listed = contents.listed.iter().map(|item| &item.name).peekable();
+        let is_gone = |name: &&String| {
+            while listed.next_if(|other| other < name).is_some() {}
+            listed.peek() != Some(name)
+        };
         let pinned = self.pinned.iter().chain(&self.guarded);
         let mut missed = Vec::from_iter(pinned.filter(|name| !is_readable(survey, name)).cloned());
         let gone = Vec::from_iter(self.own.iter().filter(is_gone));

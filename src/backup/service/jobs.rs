@@ -2,11 +2,11 @@
 //! one target at once.
 
 use std::collections::VecDeque;
-use std::io::Read as _;
+use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use holdfast_base::ops::durable_file::write_private;
+use holdfast_base::ops::durable_file::write_private_with;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
@@ -163,7 +163,13 @@ pub(super) enum BoardError {
 struct Inner {
     next: u64,
     live: Vec<(Job, CancellationToken)>,
-    ended: VecDeque<Job>,
+    /// The newest first, each with its JSON, because the file is rewritten after every job.
+    ended: VecDeque<(Job, String)>,
+}
+
+fn with_json(job: Job) -> (Job, String) {
+    let json = serde_json::to_string(&job).unwrap_or_default();
+    (job, json)
 }
 
 /// All jobs of this node. Clones share them.
@@ -182,6 +188,7 @@ impl Board {
         ended.truncate(BACKUP_JOBS_KEPT);
         ended.iter_mut().for_each(|job| job.node = node);
         let next = ended.iter().map(|job| job.id).max().unwrap_or(0) + 1;
+        let ended = ended.into_iter().map(with_json).collect();
         Self { inner: Arc::new(Mutex::new(Inner { next, live: Vec::new(), ended })), file: file.to_owned(), node }
     }
 
@@ -258,11 +265,11 @@ impl Board {
         job.state = state;
         job.finished_ms = Some(now_ms);
         job.outcome = Some(outcome);
-        inner.ended.push_front(job);
+        inner.ended.push_front(with_json(job));
         inner.ended.truncate(BACKUP_JOBS_KEPT);
-        let bytes = serde_json::to_vec(&inner.ended).unwrap_or_default();
+        let jobs = Vec::from_iter(inner.ended.iter().map(|(_, json)| json.as_str())).join(",");
         // Under the lock: two that end at once would write the same file.
-        if let Err(error) = write_private(&self.file, &bytes) {
+        if let Err(error) = write_private_with(&self.file, |file| write!(file, "[{jobs}]")) {
             tracing::warn!(%error, "the list of backup jobs cannot be written");
         }
     }
@@ -299,14 +306,26 @@ impl Board {
     #[must_use]
     pub(super) fn list(&self) -> Vec<Job> {
         let inner = self.inner.lock();
-        inner.live.iter().rev().map(|(job, _)| job.clone()).chain(inner.ended.iter().cloned()).collect()
+        inner
+            .live
+            .iter()
+            .rev()
+            .map(|(job, _)| job.clone())
+            .chain(inner.ended.iter().map(|(job, _)| job.clone()))
+            .collect()
     }
 
     /// One job.
     #[must_use]
     pub(super) fn one(&self, id: u64) -> Option<Job> {
         let inner = self.inner.lock();
-        inner.live.iter().map(|(job, _)| job).chain(&inner.ended).find(|job| job.id == id).cloned()
+        inner
+            .live
+            .iter()
+            .map(|(job, _)| job)
+            .chain(inner.ended.iter().map(|(job, _)| job))
+            .find(|job| job.id == id)
+            .cloned()
     }
 
     /// How many are at work.

@@ -342,7 +342,7 @@ impl Look {
             drills: DrillResults::of(&reports),
             keys: inventory.keys_since.map(|(keys, since_ms)| (since_ms, Some(keys) == inventory.keys_proven)),
             restore_estimate: newest
-                .and_then(|at| RestoreEstimate::of(&contents.listed, &contents.listed[at].name, good_drill)),
+                .and_then(|at| RestoreEstimate::of(contents, &contents.listed[at].name, good_drill)),
             is_readable: survey.with(Verdict::Unreadable).next().is_none()
                 && contents.drills.iter().all(|one| one.report.is_ok()),
             error: survey.require_owner().err().as_ref().map(Failure::from),

@@ -1,9 +1,10 @@
 //! Reads folders of this machine. Must never give an incomplete list without an error.
 
-use std::collections::HashSet;
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
+
+use foldhash::HashSet;
 
 use crate::Stored;
 

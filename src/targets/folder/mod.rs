@@ -126,7 +126,7 @@ impl Folder {
         &self,
         waiting: (&Handle, Duration),
         prefix: &str,
-        known: &mut HashSet<String>,
+        known: &mut foldhash::HashSet<String>,
     ) -> Result<Vec<Stored>, TargetError> {
         let (mut found, mut folders) = (Vec::new(), vec![prefix.to_owned()]);
         while !folders.is_empty() {
