@@ -14,6 +14,10 @@ pub const OPEN_FILES_WANTED: u64 = 16_384;
 pub const DOCTOR_FSYNC_WARN_MS: u64 = 30;
 /// Milliseconds of one fsync above which `doctor` fails: sends would time out under load.
 pub const DOCTOR_FSYNC_FAIL_MS: u64 = 500;
+/// Bytes of a stopped server's state up to which `doctor` always reads it: that takes seconds.
+pub(crate) const DOCTOR_STATE_BYTES_MAX: u64 = 256 << 20;
+/// `doctor` copies a state or loads a snapshot only if the disk has this many times its size free. A state is about three times its snapshot.
+pub(crate) const DOCTOR_STATE_ROOM_FACTOR: u64 = 4;
 /// Writes that `doctor` measures; the median is judged.
 pub const DOCTOR_FSYNC_ROUNDS: usize = 9;
 /// Bytes of one write that `doctor` measures: a small commit batch.
@@ -199,3 +203,5 @@ pub const FEED_BURST_PAUSE: Duration = Duration::from_secs(1);
 pub const STORED_CERTIFICATE_WARN_SECONDS: i64 = 30 * 86_400;
 /// How long a peak of connections stays an alarm: a day, because the console cannot be opened during it.
 pub const CONNECTIONS_HIGH_SHOWN_MS: u64 = 86_400_000;
+/// How long the overview shows that a background task has panicked: until an admin has looked once.
+pub(crate) const TASK_PANIC_SHOWN_MS: u64 = 86_400_000;

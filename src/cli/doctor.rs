@@ -17,8 +17,11 @@ use super::{CliError, Global, Output, output};
 /// `holdfast doctor`
 #[derive(Debug, Args)]
 #[command(after_help = "\
+Checks the machine, and the alarms of a running server. Of a stopped one it
+reads the log, the state and the backups. It ends with the next step.
+
 Exit code 0: no problems, or only warnings. 1: a problem would stop the server
-or break its guarantees.
+or break its guarantees, or there is a critical alarm.
 
 Examples:
   holdfast doctor --data /srv/holdfast
@@ -27,6 +30,13 @@ pub struct DoctorArgs {
     /// The configuration file [default: DIR/holdfast.toml if it exists]
     #[arg(long, value_name = "FILE", env = "HOLDFAST_CONFIG")]
     pub config: Option<PathBuf>,
+}
+
+#[derive(serde::Serialize)]
+struct Shown<'a> {
+    #[serde(flatten)]
+    report: &'a Report,
+    next_step: Option<&'a str>,
 }
 
 /// Runs it.
@@ -46,8 +56,12 @@ pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result
     if let Ok(status) = client.request_blocking(Method::GET, super::site::PATH, None) {
         report.add_sites(&status);
         report.add_calls(&client.request_blocking(Method::GET, super::calls::PATH, None).unwrap_or_default());
+        report
+            .add_alarms(&client.request_blocking(Method::GET, super::status::OVERVIEW_PATH, None).unwrap_or_default());
     }
-    output.show(&report, &text(&report))?;
+    let next_step = report.next_step();
+    let text = format!("{}\nNext step: {}\n", text(&report), next_step.unwrap_or("none. All is well."));
+    output.show(&Shown { report: &report, next_step }, &text)?;
     if report.verdict == Verdict::Fail { Err(CliError::Reported) } else { Ok(()) }
 }
 

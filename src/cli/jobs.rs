@@ -10,7 +10,8 @@ use super::{CliError, Global, Output, output};
 /// `holdfast jobs`
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
-Lists this node's backup, restore, maintenance and pair jobs.
+Lists this node's backup, restore, maintenance and pair jobs, then the
+background tasks that run for as long as the server does.
 `holdfast backup jobs` lists the backup jobs of both nodes.
 
 Examples:
@@ -27,7 +28,17 @@ pub(crate) fn run(global: &Global, _args: &JobsArgs, output: &Output) -> Result<
 fn text(work: &Value) -> String {
     let mut rows = vec![["JOB", "STATE", "TARGET", "WHEN", "OUTCOME"].map(str::to_owned).to_vec()];
     rows.extend(work["items"].as_array().into_iter().flatten().map(row));
-    output::table(&rows)
+    let mut tasks = vec![["TASK", "STATE", "PANICS", "LAST PANIC"].map(str::to_owned).to_vec()];
+    tasks.extend(work["tasks"].as_array().into_iter().flatten().map(task_row));
+    // A server of an earlier version lists none.
+    output::table(&rows) + &if tasks.len() > 1 { format!("\n{}", output::table(&tasks)) } else { String::new() }
+}
+
+fn task_row(task: &Value) -> Vec<String> {
+    let part = |name: &str| task[name].as_str().unwrap_or_default().to_owned();
+    let state = if task["failing"] == true { "failing".to_owned() } else { part("state") };
+    let last = task["panicked_ms"].as_u64().map(|at_ms| format!("{} {}", when(at_ms), part("location")));
+    vec![part("name"), state, task["panics"].to_string(), last.unwrap_or_default()]
 }
 
 fn row(work: &Value) -> Vec<String> {

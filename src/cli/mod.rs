@@ -40,10 +40,12 @@ pub(crate) mod serve;
 mod sign_in;
 pub(crate) mod site;
 pub(crate) mod status;
+mod status_screen;
 pub(crate) mod user;
 pub(crate) mod witness;
 
 pub(crate) mod files;
+mod help;
 mod hold;
 mod import;
 pub(crate) mod jobs;
@@ -54,11 +56,11 @@ mod scrub;
 pub(crate) mod support;
 pub(crate) mod update;
 
-use std::io;
+use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use holdfast_admin::update::service_data;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::owner::Owner;
@@ -81,7 +83,7 @@ const EXAMPLES: &str = "\
 Examples:
   holdfast serve --data /srv/holdfast       run the server
   holdfast status --data /srv/holdfast      show the server's status
-  holdfast doctor --data /srv/holdfast      check for potential problems
+  holdfast doctor --data /srv/holdfast      find problems and the next step
   holdfast config example > holdfast.toml   every setting with its default
 
 For help on a command: holdfast help COMMAND";
@@ -159,7 +161,7 @@ pub enum Command {
     Drill(drill::DrillArgs),
     /// Benchmark this machine with real clients and connections, verifying every message
     Bench(bench::BenchArgs),
-    /// Check for potential problems: disk, clock, permissions, certificate, port
+    /// Check the machine, the data and the alarms, and name the next step
     Doctor(doctor::DoctorArgs),
     /// Renew the built-in CA certificate
     Certificate(certificate::CertificateArgs),
@@ -197,7 +199,8 @@ fn data_found(here: &Path, installed: &Path) -> PathBuf {
 
 /// Parses the arguments of this process and runs the command.
 pub fn run() -> ExitCode {
-    let cli = Cli::parse();
+    let command = if io::stdout().is_terminal() { help::grouped(Cli::command()) } else { Cli::command() };
+    let cli = Cli::from_arg_matches(&command.get_matches()).unwrap_or_else(|error| error.exit());
     let output = Output::new(cli.global.json);
     let result = match cli.command {
         Command::Serve(args) => serve::run(&cli.global, &args, &output),
@@ -258,8 +261,6 @@ fn as_owner(data: &Path) -> Result<(), CliError> {
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
-
     use super::*;
 
     #[test]

@@ -129,6 +129,7 @@ fn start_logging(data: &Path, loaded: &Loaded, ring: Option<LogRing>, joined: &F
         ring,
     })
     .map_err(CliError::failed)?;
+    holdfast_base::ops::tasks::log_panics();
     for warning in &loaded.warnings {
         tracing::warn!("{warning}");
     }
@@ -175,7 +176,12 @@ async fn serve(options: ServiceOptions, output: &Output) -> Result<Ended, CliErr
         tracing::info!("shutting down");
         asked.cancel();
     });
-    let service = Service::open(options).await.map_err(CliError::failed)?;
+    let data = options.dir.root().to_owned();
+    let opened = Service::open(options).await.map_err(|error| error.to_string());
+    // The doctor tries the port itself.
+    let failure = opened.as_ref().err().filter(|reason| !reason.starts_with("cannot listen"));
+    holdfast_base::ops::startup::note_failure(&data, failure.map(String::as_str));
+    let service = opened.map_err(CliError::failed)?;
     reload_on_hangup(&service)?;
     announce(&service, output)?;
     let ended = service.run(shutdown).await.map_err(CliError::failed)?;

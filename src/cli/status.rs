@@ -1,5 +1,7 @@
 //! `holdfast status`: asks the running server how it is.
 
+use std::io::IsTerminal as _;
+
 use clap::Args;
 use hyper::Method;
 use serde_json::Value;
@@ -11,7 +13,7 @@ use super::{CliError, Global, Output, cluster_status, output};
 pub(crate) const STATUS_PATH: &str = "/admin/v1/status";
 
 /// Where it says what comes first.
-const OVERVIEW_PATH: &str = "/api/v1/admin/overview";
+pub(super) const OVERVIEW_PATH: &str = "/api/v1/admin/overview";
 
 /// `holdfast status`
 #[derive(Clone, Debug, Args)]
@@ -19,16 +21,23 @@ const OVERVIEW_PATH: &str = "/api/v1/admin/overview";
 Examples:
   holdfast status --data /srv/holdfast
   holdfast status --data /srv/holdfast --json | jq .role")]
-pub struct StatusArgs {}
+pub struct StatusArgs {
+    /// On a terminal, show every figure, as in a pipe
+    #[arg(long)]
+    all: bool,
+}
 
 /// Runs it.
-pub(crate) fn run(global: &Global, _args: &StatusArgs, output: &Output) -> Result<(), CliError> {
+pub(crate) fn run(global: &Global, args: &StatusArgs, output: &Output) -> Result<(), CliError> {
     let client = AdminClient::new(&global.data);
     let mut status = client.request_blocking(Method::GET, STATUS_PATH, None)?;
     // A witness has none, nor has a server that was started before this file was replaced.
     let overview = client.request_blocking(Method::GET, OVERVIEW_PATH, None).unwrap_or_default();
     if let (Some(all), Some(first)) = (status.as_object_mut(), overview.pointer("/findings/0")) {
         all.insert("first_finding".to_owned(), first.clone());
+    }
+    if !args.all && std::io::stdout().is_terminal() && overview.is_object() {
+        return output.show(&status, &super::status_screen::text(&status, &overview));
     }
     let details = match status.get("cluster") {
         Some(cluster) => format!("{}\n{}", cluster_status::node_table(cluster), text(&of_cluster_node(&status))),

@@ -60,6 +60,7 @@ mod settings;
 mod shipper;
 mod snapshot_source;
 mod soundness;
+mod tasks;
 mod tunnel;
 mod uploads;
 mod watched;
@@ -101,7 +102,7 @@ pub fn number_list(nodes: &[u16]) -> String {
 pub use face::Face;
 pub use hooks::Hooks;
 pub use jobs::{OtherJobs, TellJobs};
-pub use mending::Loss;
+pub use mending::{Loss, has_other_node, is_repair_pending};
 pub use questions::{Asked, NoAnswer};
 pub use rebase::{Diagnosis, Rebase};
 pub use rejoin::{Place, RejoinError, settle};

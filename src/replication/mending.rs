@@ -2,11 +2,27 @@
 //! that stands behind it is kept and proposed again. Must never happen without a person's word. Here it is only ordered: the next start does it.
 
 use holdfast_base::ops::durable_file::create_private_dir;
-use holdfast_store::node::{applied_on_disk, forget_watermark};
+use holdfast_store::node::{Execution, applied_on_disk, forget_watermark};
 use holdfast_store::oplog::{self, Gap, LogError};
 
 use super::rejoin::{Place, RejoinError, failed, order_rewind};
 use super::settings::SettingsCache;
+
+/// Whether the stopped node with this number and data directory belongs to a pair or cluster with another data node.
+#[must_use]
+pub fn has_other_node(data: &std::path::Path, node: u16) -> bool {
+    let pair = data.join("pair");
+    pair.is_dir() && SettingsCache::open(&pair).is_ok_and(|cache| cache.latest().others(node).0.is_some())
+}
+
+/// Whether the next start of a stopped node cuts or replaces its log, as after `log mend`.
+#[must_use]
+pub fn is_repair_pending(data: &std::path::Path) -> bool {
+    let origin = holdfast_core::entry::Origin { site: 0, node: 0 };
+    // Only its paths are used.
+    let place = Place { data: data.to_owned(), cluster: [0; 16], origin, execution: Execution::Threads };
+    place.rewind_order().exists() || place.bootstrap_ready().exists()
+}
 
 /// What mending a log costs.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,6 +7,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use futures_util::FutureExt as _;
 use holdfast_base::blobs::BlobStore;
 use holdfast_base::ops::work::WorkBoard;
 use holdfast_cluster::ClusterSeed;
@@ -20,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 use super::cluster::{self, host::ClusterHost};
 use super::contacts::Contacts;
 use super::context::{Context, Identity, LagCell, Restart};
-use super::copies::{self, Copies};
+use super::copies::Copies;
 use super::desk::Desk;
 use super::driver::{Driver, DriverEvents, DriverHandle, DriverParts};
 use super::durable::DurableFile;
@@ -37,11 +38,9 @@ use super::pki::{PairPki, PeerTls};
 use super::pulse::{self, Pulse};
 use super::questions::Questions;
 use super::rejoin::Place;
-use super::renewal::{self, Renewal};
-use super::room;
+use super::renewal::Renewal;
 use super::salvage;
 use super::settings::SettingsCache;
-use super::uploads;
 use super::watched::Watched;
 use super::watcher::Watcher;
 use crate::limits;
@@ -291,26 +290,17 @@ impl PairRuntime {
         };
         let mut tasks = tokio::task::JoinSet::new();
         let (leads, roles) = watch::channel(Role::Standby);
-        tasks.spawn(self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch));
-        tasks.spawn(salvage::keep_sending(context.clone(), node.clone()));
-        tasks.spawn(super::soundness::watch_quarantine(context.clone(), node.clone()));
-        tasks.spawn(renewal::keep_valid(context.clone(), node.clone()));
-        tasks.spawn(self.handler.group.desk.clone().keep_settings_true());
-        tasks.spawn(cluster::split::watch(context.clone()));
-        if let Some(cluster) = context.cluster.get() {
-            tasks.spawn(cluster::follow_settings(context.clone(), node.clone(), cluster.clone(), leads));
-            tasks.spawn(cluster::share::keep_complete(context.clone(), node.clone(), cluster.clone()));
-            tasks.spawn(super::addresses::record_moves(context.clone(), node.clone()));
-            tasks.spawn(cluster::conversion::complete(context.clone(), cluster.clone()));
-        } else {
-            tasks.spawn(room::watch(self.handler.group.clone()));
-            tasks.spawn(copies::keep_complete(context.clone(), node.clone()));
-            tasks.spawn(uploads::share(context.clone()));
-            if node.is_inline() {
-                tasks.spawn(pulse::look_along(context.clone(), node.clone()));
-            }
-        }
-        let listening = tokio::spawn(listen(context.clone(), self.handler, (self.listen, self.enabled)));
+        let vital = |name, run| {
+            let fatal = self.on_fatal.clone();
+            context.work.tasks().vital(name, move |reason| fatal(reason), run)
+        };
+        tasks.spawn(vital(
+            "role_hooks",
+            self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch).boxed(),
+        ));
+        super::tasks::start(&mut tasks, &self.handler.group, leads);
+        let listening = listen(context.clone(), self.handler, (self.listen, self.enabled));
+        let listening = tokio::spawn(vital("peer_port", listening.boxed()));
         if let Some(cluster) = context.cluster.get() {
             tokio::select! {
                 biased;

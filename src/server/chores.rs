@@ -10,7 +10,6 @@ use holdfast_core::command::{Actor, Command, Envelope, RaiseRules, rules_at};
 use holdfast_core::machine::rules_in_force;
 use holdfast_store::node::Node;
 
-use super::{gossip, indexes, outgoing, planned};
 use crate::limits;
 
 /// How often histogram samples are folded into their buckets.
@@ -18,46 +17,8 @@ const METRICS_UPKEEP_SECONDS: u64 = 5;
 /// How often the certificate is looked at.
 const CERTIFICATE_CHECK_SECONDS: u64 = 6 * 3_600;
 
-/// What is done again and again while the server runs. Sending what is due, and what programs hear, may have to wait; the rest does not.
-pub(super) async fn chores(app: AdminState) {
-    tokio::join!(
-        every_second(app.clone()),
-        Box::pin(contact_others(&app)),
-        planned::keep(app.app.clone()),
-        Box::pin(holdfast_services::user_groups::reconciler::run(&app.node, app.names.departments())),
-        holdfast_services::notifications::pages::dispatch(app.node.clone(), app.hub.clone()),
-        holdfast_services::notifications::keywords::watch_replies(app.node.clone(), app.hub.clone()),
-        wake_phones(&app),
-        holdfast_api::audit_notes::keep(&app),
-        Box::pin(app.assistants.run()),
-        recheck_sessions(&app),
-        Box::pin(holdfast_compliance::sign_in::run(&app, &app.data)),
-        Box::pin(app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref())),
-        Box::pin(holdfast_compliance::erasure::run(&app)),
-        gossip::exchange(&app),
-        Box::pin(indexes::build_when_due(&app)),
-        Box::pin(holdfast_compliance::retention::run(&app)),
-        raise_rules(&app.node)
-    );
-}
-
-/// The tasks that contact other systems. A rehearsal runs none of them.
-async fn contact_others(app: &AdminState) {
-    if app.is_rehearsal {
-        return;
-    }
-    tokio::join!(
-        outgoing::keep(app.app.clone()),
-        app.directories.keep(&app.group),
-        app.mailer.keep(&app.node, || app.notifier(None)),
-        app.syslog.keep(&app.node),
-        Box::pin(holdfast_admin::feed::keep(app)),
-        Box::pin(holdfast_admin::takeover::keep(app)),
-    );
-}
-
 /// Corrected rules apply as soon as an update is accepted: the next epoch may be months away.
-async fn raise_rules(node: &Node) {
+pub(super) async fn raise_rules(node: &Node) {
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;
         let rules = rules_at(node.level());
@@ -70,7 +31,7 @@ async fn raise_rules(node: &Node) {
 }
 
 /// Closes connections that have lost their right without an event: by a missing second factor, or a change to their app.
-async fn recheck_sessions(app: &App) {
+pub(super) async fn recheck_sessions(app: &App) {
     loop {
         tokio::time::sleep(Duration::from_secs(limits::WS_PING_SECONDS)).await;
         if let Err(error) = app.look(|app| Ok(app.hub.demand_factors(app.node.projection())?)).await {
@@ -81,14 +42,14 @@ async fn recheck_sessions(app: &App) {
 }
 
 /// Phones that listen at a standby are told what waits when it takes over.
-async fn wake_phones(app: &App) {
+pub(super) async fn wake_phones(app: &App) {
     let mut role = app.node.watch_role();
     while role.changed().await.is_ok() {
         app.phones.wake(None);
     }
 }
 
-async fn every_second(app: AdminState) {
+pub(super) async fn every_second(app: AdminState) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut ticks: u64 = 0;

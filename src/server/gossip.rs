@@ -1,7 +1,9 @@
 //! In a cluster: sends this node's heartbeats, and hands what the other nodes tell to the services.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use holdfast_admin::AdminState;
 use holdfast_api::App;
 use holdfast_core::failover::Member;
@@ -11,6 +13,7 @@ use holdfast_services::gossip::{Announcer, Heard, Message, NodeState, Peers, Try
 use holdfast_services::notifications::smtp::MailTrouble;
 use holdfast_services::syslog::SyslogError;
 use serde::{Deserialize, Serialize};
+use tokio::sync::{Mutex, mpsc};
 
 /// The status of the chores that run on the leader, so that every node can show it.
 #[derive(Default, Serialize, Deserialize)]
@@ -29,10 +32,10 @@ struct Exchange<'a> {
 }
 
 /// Runs until it is dropped. Returns at once on a single server and in a pair.
-pub(super) async fn exchange(app: &AdminState) {
+pub(super) async fn exchange(app: &AdminState, received: Arc<Mutex<mpsc::Receiver<(Member, Bytes)>>>) {
     let Some(cluster) = app.group.cluster() else { return };
     let mut exchange = Exchange { app, announcer: Announcer::default(), peers: Peers::default() };
-    let (mut received, mut gaps) = (cluster.hear(), cluster.gaps());
+    let (mut received, mut gaps) = (received.lock().await, cluster.gaps());
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {

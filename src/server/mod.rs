@@ -15,6 +15,7 @@ mod outgoing;
 mod pair;
 mod planned;
 mod run;
+mod tasks;
 mod tunnels;
 mod witness;
 

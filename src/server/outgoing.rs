@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use holdfast_api::App;
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::reap;
 use holdfast_core::chat::hearing::{self, At};
 use holdfast_core::chat::outgoing;
 use holdfast_core::chat::sponsors;
@@ -22,7 +23,7 @@ use holdfast_core::view::{ViewError, ViewExt as _};
 use holdfast_services::outgoing_webhooks::{Line, Post, Signed, Trouble, event};
 use parking_lot::Mutex;
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
 use crate::limits;
@@ -49,13 +50,8 @@ struct Working {
     rules: Arc<AddressRules>,
     turn: u32,
     progress: Arc<Mutex<Progress>>,
-    task: JoinHandle<()>,
-}
-
-impl Drop for Working {
-    fn drop(&mut self) {
-        self.task.abort();
-    }
+    /// Dropping it ends the worker.
+    task: JoinSet<()>,
 }
 
 /// Delivers what there is, as long as this node is the active one.
@@ -63,7 +59,7 @@ pub(super) async fn keep(app: App) {
     let mut look = interval(Duration::from_millis(limits::OUTGOING_LOOK_MS));
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let (news, _) = watch::channel((0, 0));
-    let mut working = HashMap::new();
+    let mut working = HashMap::<u64, Working>::new();
     for count in 0_u64.. {
         look.tick().await;
         if !app.node.leads() {
@@ -73,6 +69,7 @@ pub(super) async fn keep(app: App) {
         // A state that cannot be read stops the node by itself.
         if count.is_multiple_of(LOOKS_A_SECOND) {
             note(&app, &working).await;
+            working.values_mut().for_each(|one| reap(&mut one.task));
             if follow(&app, &news, &mut working).is_err() {
                 return;
             }
@@ -106,7 +103,7 @@ fn follow(app: &App, news: &watch::Sender<At>, working: &mut HashMap<u64, Workin
             progress: Arc::clone(&progress),
             news: news.subscribe(),
         };
-        let task = tokio::spawn(worker.run());
+        let task = JoinSet::from_iter([worker.run()]);
         working.insert(row.id, Working { row, rules: Arc::clone(&rules), turn, progress, task });
     }
     Ok(())

@@ -6,6 +6,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
+use holdfast_base::ops::tasks::reap;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_peer::net::{BoxStream, Net as _, TcpNet};
 use parking_lot::Mutex;
@@ -97,7 +98,7 @@ pub(crate) async fn run(sites: Sites, peer: u32, addresses: Vec<String>, listene
     }
     loop {
         let next = timeout(TICK, accepted.recv()).await;
-        while tasks.try_join_next().is_some() {}
+        reap(&mut tasks);
         match next {
             Ok(Some((stream, purpose))) if tasks.len() < CONNECTIONS_MAX => {
                 drop(tasks.spawn(Arc::clone(&link).serve(stream, purpose)))

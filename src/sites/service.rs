@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use holdfast_base::blobs::BlobHash;
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::reap;
 use holdfast_core::sites::commands::{Action, NoteFault};
 use holdfast_core::sites::row::Link;
 use holdfast_core::sites::{self, journal};
@@ -44,6 +45,7 @@ impl Sites {
     }
 
     fn follow_links(&self, running: &mut Running, listen: &str) -> Result<()> {
+        running.links.values_mut().map(|(_, tasks)| tasks).chain([&mut running.listening]).for_each(reap);
         let (mut wanted, mut listens) = (BTreeMap::new(), false);
         let site = self.own()?;
         for peer in sites::numbers(site.known).filter(|_| self.node.leads() && !site.paused) {

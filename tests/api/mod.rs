@@ -67,6 +67,7 @@ mod smoke;
 mod socket;
 mod staff;
 mod stored_files;
+mod tasks;
 mod thread_files;
 mod threads;
 mod tokens;

@@ -638,7 +638,9 @@ fn alarm_codes() -> Vec<String> {
     for (path, before) in [
         ("src/backup/service/alarms.rs", "code: \""),
         ("src/admin/routes/monitoring/health.rs", ".push(\""),
-        ("src/admin/doctor.rs", "const NAME: &str = \""),
+        ("src/admin/doctor/mod.rs", "const NAME: &str = \""),
+        ("src/admin/doctor/stopped.rs", "Check::fail(\""),
+        ("src/admin/doctor/stopped.rs", "Check::warn(\""),
         ("src/replication/checkup.rs", "const NAME: &str = \""),
         ("src/replication/checkup.rs", "Check::fail(\""),
         ("src/replication/checkup.rs", " => \""),

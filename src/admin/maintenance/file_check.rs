@@ -14,9 +14,8 @@ use holdfast_backup::crypt::Identity;
 use holdfast_backup::service::BackupService;
 use holdfast_base::blobs::{BlobHash, BlobStore};
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::metrics;
 use holdfast_base::ops::work::{WorkName, WorkProgress};
-use holdfast_base::workers::step_back;
+use holdfast_base::ops::{job, metrics};
 use holdfast_core::chat::contents::{self, Content};
 use holdfast_core::view::ViewError;
 use holdfast_replication::Group;
@@ -88,11 +87,9 @@ impl FileCheck {
 
     /// Works until `parts.stop`, on a thread of its own with low priority.
     pub fn spawn(self, parts: FileCheckParts) -> std::io::Result<()> {
-        let runtime = tokio::runtime::Handle::current();
+        let (tasks, stop) = (parts.group.work().tasks().clone(), parts.stop.clone());
+        let mut checker = Checker { check: self, parts, lacking: BTreeSet::new(), tried: None };
         let work = move || {
-            let _targets_need_it = runtime.enter();
-            step_back(limits::BACKUP_NICE);
-            let mut checker = Checker { check: self, parts, lacking: BTreeSet::new(), tried: None };
             let mut last_round: Option<Instant> = None;
             while !checker.parts.stop.is_cancelled() {
                 let begun = Instant::now();
@@ -104,7 +101,7 @@ impl FileCheck {
                 std::thread::park_timeout((begun.elapsed() * 4).clamp(TICK, TICK * 10));
             }
         };
-        std::thread::Builder::new().name("file-check".to_owned()).spawn(work).map(drop)
+        job::spawn("file-check", limits::BACKUP_NICE, move || tasks.supervise_thread("file_check", &stop, work), drop)
     }
 }
 

@@ -2,12 +2,10 @@
 //! reading, but behind everybody who writes messages. Must never run twice at once.
 
 use std::io;
-use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
-use holdfast_base::workers::step_back;
+use holdfast_base::ops::job::{self, JobSlot};
 use holdfast_store::oplog::{Found, Gap, LogError, LogReader, Passed, ReadThrough};
-use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
@@ -55,13 +53,13 @@ pub(crate) struct LogCheck {
 
 /// The desk for such readings. Clones share it.
 #[derive(Clone, Default)]
-pub struct LogChecks(Arc<Mutex<LogCheck>>);
+pub struct LogChecks(JobSlot<LogCheck>);
 
 impl LogChecks {
     /// The newest one.
     #[must_use]
     pub(crate) fn look(&self) -> LogCheck {
-        self.0.lock().clone()
+        self.0.status().unwrap_or_default()
     }
 
     /// Begins to read `log`, unless somebody does already: then that reading is given. `stop` ends it.
@@ -69,30 +67,24 @@ impl LogChecks {
     /// # Errors
     /// When the system gives no thread.
     pub(crate) fn begin(&self, log: &LogReader, stop: CancellationToken) -> io::Result<LogCheck> {
-        let mut check = self.0.lock();
-        if check.state == LogCheckState::Running {
-            return Ok(check.clone());
-        }
-        let (desk, log) = (self.clone(), log.clone());
         let begun = LogCheck {
             state: LogCheckState::Running,
-            bytes_total: size_of(&log),
+            bytes_total: size_of(log),
             started_ms: Some(now_ms()),
             ..LogCheck::default()
         };
-        // A thread of its own: who steps back behind the others on a shared one stays there.
-        std::thread::Builder::new().name("log-check".to_owned()).spawn(move || desk.work(&log, &stop))?;
-        *check = begun.clone();
+        if !self.0.begin(begun.clone(), stop.clone()) {
+            return Ok(self.look());
+        }
+        let (reader, ender) = ((self.clone(), log.clone()), (self.clone(), log.clone()));
+        let read = move || reader.0.read(&reader.1, &stop).map_err(|error| error.to_string());
+        let end = move |read: Option<_>| ender.0.end(&ender.1, read.unwrap_or_else(|| Err(job::PANICKED.to_owned())));
+        job::spawn("log-check", BACKUP_NICE, read, end).inspect_err(|error| self.end(log, Err(error.to_string())))?;
         Ok(begun)
     }
 
-    fn work(&self, log: &LogReader, stop: &CancellationToken) {
-        step_back(BACKUP_NICE);
-        let read = std::panic::AssertUnwindSafe(|| self.read(log, stop));
-        // A panic must not leave a reading that seems to run for ever.
-        let read =
-            std::panic::catch_unwind(read).map_err(|_| "the check was interrupted; see the server log".to_owned());
-        let (whole, found) = match read.and_then(|read| read.map_err(|error| error.to_string())) {
+    fn end(&self, log: &LogReader, read: Result<Option<ReadThrough>, String>) {
+        let (whole, found) = match read {
             Ok(Some(read)) => {
                 log.damage().was_read(now_ms());
                 let found = told(&read);
@@ -105,24 +97,25 @@ impl LogChecks {
             None => tracing::info!("log check finished: the log is intact"),
             Some(found) => tracing::error!("log check finished: {found}"),
         }
-        let mut check = self.0.lock();
-        check.state = LogCheckState::Done;
-        (check.whole, check.found, check.ended_ms) = (Some(whole), found, Some(now_ms()));
+        self.0.end(|check| {
+            check.state = LogCheckState::Done;
+            (check.whole, check.found, check.ended_ms) = (Some(whole), found, Some(now_ms()));
+        });
     }
 
     fn read(&self, log: &LogReader, stop: &CancellationToken) -> Result<Option<ReadThrough>, LogError> {
         let tell = |all: Passed| {
-            let mut check = self.0.lock();
-            (check.records, check.bytes_done) = (all.records, all.bytes);
-            // Records come meanwhile.
-            check.bytes_total = check.bytes_total.max(all.bytes);
+            self.0.update(|check| {
+                (check.records, check.bytes_done) = (all.records, all.bytes);
+                // Records come meanwhile.
+                check.bytes_total = check.bytes_total.max(all.bytes);
+            });
         };
         let mut pieces = Pieces::new((log, LOG_CHECK_BYTES_PER_SECOND), stop, &tell);
         let read = log.verify_through(&mut |piece| pieces.passed(piece))?;
         tell(pieces.all());
         if read.is_some() {
-            let mut check = self.0.lock();
-            check.bytes_total = check.bytes_done;
+            self.0.update(|check| check.bytes_total = check.bytes_done);
         }
         Ok(read)
     }
@@ -221,7 +214,8 @@ mod tests {
     #[test]
     fn who_asks_while_it_reads_gets_the_same_reading() {
         let checks = LogChecks::default();
-        *checks.0.lock() = LogCheck { state: LogCheckState::Running, records: 7, ..LogCheck::default() };
+        let running = LogCheck { state: LogCheckState::Running, records: 7, ..LogCheck::default() };
+        assert!(checks.0.begin(running, CancellationToken::new()));
         let dir = tempfile::tempdir().unwrap();
         let (log, _) = LogWriter::open(LogOptions::new(dir.path().join("log"), [1; 16])).unwrap();
         assert_eq!(checks.begin(&log.reader(), CancellationToken::new()).unwrap().records, 7);

@@ -19,6 +19,7 @@ use holdfast_backup::restore::first_run;
 use holdfast_backup::service::BackupService;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
+use holdfast_base::ops::tasks::forward_panic;
 use holdfast_base::ops::work::{WorkBoard, WorkName};
 use holdfast_core::failover::Epoch;
 use holdfast_replication::Group;
@@ -69,17 +70,18 @@ struct Standing {
 }
 
 impl Upkeep {
-    /// Works until `shutdown`. A snapshot that is being written then is thrown away by the next one.
+    /// Does both [`keep_up`](Self::keep_up) and [`verify_log`](Self::verify_log).
     pub async fn run(self, shutdown: CancellationToken) {
-        let log_dir = self.snapshots.with_file_name("log");
-        let patrol = tokio::spawn(patrol::run(self.node.log().clone(), log_dir, self.work.clone(), shutdown.clone()));
-        self.keep_up(shutdown).await;
-        if let Err(error) = patrol.await {
-            tracing::error!(%error, "log scrub was interrupted");
-        }
+        tokio::join!(self.clone().verify_log(shutdown.clone()), self.keep_up(shutdown));
     }
 
-    async fn keep_up(self, shutdown: CancellationToken) {
+    /// Verifies the log every week, until `shutdown`.
+    pub async fn verify_log(self, shutdown: CancellationToken) {
+        patrol::run(self.node.log().clone(), self.snapshots.with_file_name("log"), self.work, shutdown).await;
+    }
+
+    /// Makes snapshots and trims the log until `shutdown`. A snapshot that is being written then is thrown away by the next one.
+    pub async fn keep_up(self, shutdown: CancellationToken) {
         let mut tick = tokio::time::interval(Duration::from_secs(scaled(UPKEEP_EVERY_SECONDS, 1)));
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         tick.tick().await; // a server that has just started has better things to do
@@ -95,12 +97,8 @@ impl Upkeep {
                 () = shutdown.cancelled() => return,
                 done = turn => done,
             };
-            match done {
-                Ok(Ok(())) => {}
-                Ok(Err(error)) => {
-                    tracing::error!(%error, "local snapshot or log trimming failed; trying again")
-                }
-                Err(error) => tracing::error!(%error, "local snapshot or log trimming was interrupted"),
+            if let Some(Err(error)) = forward_panic(done) {
+                tracing::error!(%error, "local snapshot or log trimming failed; trying again");
             }
         }
     }

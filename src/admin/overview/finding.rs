@@ -27,9 +27,9 @@ pub(crate) enum FindingLevel {
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
 /// `backup_last_copy` \[the target\], `hold_lost`, `backups_vanished` \[the target\],
-/// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
+/// `log_damaged` \[files\], `files_missing` \[files\], `task_failing` \[tasks\], `certificate_expired`, `ca_certificate_expired`.
 ///
-/// Warning: `exposed` \[the active node\], `rehearsal`,
+/// Warning: `exposed` \[the active node\], `rehearsal`, `task_restarted` \[tasks\],
 /// `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
@@ -103,6 +103,8 @@ pub enum FindingCode {
     FilesMissing,
     /// No node of the cluster has a copy of some files.
     ClusterFilesLost,
+    /// Background tasks panic again and again.
+    TaskFailing,
     /// Browsers refuse the server.
     CertificateExpired,
     /// The built-in CA has expired, so clients refuse the server.
@@ -111,6 +113,8 @@ pub enum FindingCode {
     Exposed,
     /// This server is a restored copy that contacts no other system.
     Rehearsal,
+    /// Background tasks have panicked within the last day, and were restarted.
+    TaskRestarted,
     /// The standby is not heard.
     StandbySilent,
     /// Nobody would take over by itself, for another reason.

@@ -12,7 +12,7 @@ use holdfast_core::{feed, sites};
 
 use super::finding::{Finding, FindingCode as Code};
 use crate::AdminState;
-use crate::limits::{CONNECTIONS_HIGH_SHOWN_MS, STORED_CERTIFICATE_WARN_SECONDS};
+use crate::limits::{CONNECTIONS_HIGH_SHOWN_MS, STORED_CERTIFICATE_WARN_SECONDS, TASK_PANIC_SHOWN_MS};
 
 /// Follows the findings that ask an admin to delete a folder, also without a hold: not every admin may know of one.
 const LAST_COPY_UNDER_HOLD: &str = " A folder that was set aside can be the last copy of evidence under a legal hold: run \
@@ -24,7 +24,24 @@ pub(super) fn findings(app: &AdminState, now_ms: u64) -> Result<Vec<Finding>, Ap
         Some(format!("{name}: {}", date.strftime("%F")))
     });
     let targets = app.backups.settings()?.targets.into_iter().filter(|target| target.enabled).map(|target| target.name);
+    let tasks = app.group.work().tasks().list();
+    let panicked = |is_failing: bool| {
+        let is_recent = |at_ms: u64| now_ms.abs_diff(at_ms) < TASK_PANIC_SHOWN_MS;
+        let found = tasks.iter().filter(|task| task.failing == is_failing && task.panicked_ms.is_some_and(is_recent));
+        found.map(|task| task.name.to_owned()).collect()
+    };
     let lists = [
+        (
+            Code::TaskFailing,
+            "Create a support bundle and restart the server. These background tasks keep failing with an internal error, so their work is \
+             not done",
+            panicked(true),
+        ),
+        (
+            Code::TaskRestarted,
+            "Create a support bundle. These background tasks were restarted after an internal error within the last day",
+            panicked(false),
+        ),
         (
             Code::ScrubLate,
             "Removed text may still be stored here (see `holdfast retention scrub --status`)",

@@ -11,6 +11,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use holdfast_api::{ApiError, App};
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::job::{PANICKED, guard_async};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::command::{Command, SetPassword};
 use holdfast_core::ids::UserId;
@@ -198,7 +199,7 @@ struct Run {
 
 impl Run {
     async fn run(self) {
-        let outcome = self.import_all().await;
+        let outcome = guard_async(self.import_all()).await.unwrap_or_else(|| Err(ApiError::internal(PANICKED)));
         if let Err(error) = &outcome {
             tracing::error!(code = error.code(), detail = error.detail(), "the import of people failed");
         }

@@ -1,10 +1,8 @@
 //! The one job of a kind that restores something beside the running system or into it: started, looked at, cancelled. Must
 //! never run two at once.
 
-use std::sync::Arc;
-
 use holdfast_base::clock::now_ms;
-use parking_lot::Mutex;
+use holdfast_base::ops::job::{self, JobSlot};
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
@@ -59,23 +57,18 @@ pub struct RestoreJob<R> {
     pub failure: Option<JobFailure>,
 }
 
-struct Desk<R> {
-    job: Option<RestoreJob<R>>,
-    cancel: CancellationToken,
-}
-
 /// The desk; `R` is what the work reports. Clones share it.
-pub struct RestoreDesk<R>(Arc<Mutex<Desk<R>>>);
+pub struct RestoreDesk<R>(JobSlot<RestoreJob<R>>);
 
 impl<R> Default for RestoreDesk<R> {
     fn default() -> Self {
-        Self(Arc::new(Mutex::new(Desk { job: None, cancel: CancellationToken::new() })))
+        Self(JobSlot::default())
     }
 }
 
 impl<R> Clone for RestoreDesk<R> {
     fn clone(&self) -> Self {
-        Self(Arc::clone(&self.0))
+        Self(self.0.clone())
     }
 }
 
@@ -83,12 +76,12 @@ impl<R: Clone + Send + 'static> RestoreDesk<R> {
     /// The newest job; `None` when there was none since the start.
     #[must_use]
     pub fn look(&self) -> Option<RestoreJob<R>> {
-        self.0.lock().job.clone()
+        self.0.status()
     }
 
     /// Ends the job that runs, if one does.
     pub fn cancel(&self) {
-        self.0.lock().cancel.cancel();
+        self.0.cancel();
     }
 
     /// Begins a job on a thread that may block. `cancel` ends it as well. `None` when one runs already. Called within a tokio
@@ -98,10 +91,6 @@ impl<R: Clone + Send + 'static> RestoreDesk<R> {
         (dry_run, cancel): (bool, CancellationToken),
         work: impl FnOnce(Tell<'_>, &CancellationToken) -> Result<R, RestoreError> + Send + 'static,
     ) -> Option<RestoreJob<R>> {
-        let mut desk = self.0.lock();
-        if desk.job.as_ref().is_some_and(|job| job.state == JobState::Running) {
-            return None;
-        }
         let job = RestoreJob {
             state: JobState::Running,
             dry_run,
@@ -113,27 +102,20 @@ impl<R: Clone + Send + 'static> RestoreDesk<R> {
             report: None,
             failure: None,
         };
-        (desk.job, desk.cancel) = (Some(job.clone()), cancel.clone());
-        drop(desk);
-        let desk = self.clone();
+        if !self.0.begin(job.clone(), cancel.clone()) {
+            return None;
+        }
+        let slot = self.0.clone();
         tokio::task::spawn_blocking(move || {
             let tell = |at: Progress| {
-                desk.change(|job| {
+                slot.update(|job| {
                     (job.stage, job.bytes_done, job.bytes_total) = (at.stage, at.bytes_done, at.bytes_total)
-                })
+                });
             };
-            // A panic must not leave a job that seems to run for ever.
-            let guarded = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| work(&tell, &cancel)));
-            let outcome = guarded.unwrap_or_else(|_| Err(RestoreError::Start("the job panicked".to_owned())));
-            desk.change(|job| end(job, outcome));
+            let outcome = job::guard(|| work(&tell, &cancel));
+            slot.end(|job| end(job, outcome.unwrap_or_else(|| Err(RestoreError::Start(job::PANICKED.to_owned())))));
         });
         Some(job)
-    }
-
-    fn change(&self, change: impl FnOnce(&mut RestoreJob<R>)) {
-        if let Some(job) = &mut self.0.lock().job {
-            change(job);
-        }
     }
 }
 

@@ -15,6 +15,8 @@ use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look};
 use crate::limits::{BACKUP_ASK_MS_MAX, BACKUP_ASKED_MANIFESTS};
+use crate::manifest::Manifest;
+use crate::repository::Listed;
 use crate::repository::histories::generation;
 use crate::target::TargetError;
 
@@ -66,24 +68,13 @@ impl RecordsAhead {
     }
 
     fn ask(settings: Backups, (data, cluster): (&Path, [u8; 16]), end: Applied) -> Self {
-        let (deadline, stop) = (Instant::now() + Duration::from_millis(BACKUP_ASK_MS_MAX), CancellationToken::new());
-        let _stop_waiting = stop.clone().drop_guard();
-        let begin = |target: BackupTarget| {
-            let ((answer, answered), name) = (mpsc::sync_channel(1), target.name.clone());
-            let (data, stop, runtime) = (data.to_owned(), stop.clone(), tokio::runtime::Handle::current());
-            // Not joined: a disk that hangs holds its thread.
-            std::thread::spawn(move || {
-                let _entered = runtime.enter();
-                drop(answer.send(furthest(&target, (&data, &stop), (&HEXLOWER.encode(&cluster), end))));
-            });
-            (name, answered)
-        };
-        let asked = Vec::from_iter(settings.targets.into_iter().filter(|target| target.enabled).map(begin));
         let (mut most, mut silent) = (None, Vec::new());
-        for (target, answered) in asked {
-            match answered.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
-                Ok(Ok(found)) => most = most.max(found.map(|(records, backup)| (records, backup, target))),
-                Ok(Err(_)) | Err(_) => silent.push(target),
+        for (target, backups) in newest_backups(settings, data, cluster) {
+            match backups {
+                Some(backups) => {
+                    most = most.max(furthest(&backups, end).map(|(records, backup)| (records, backup, target.name)))
+                }
+                None => silent.push(target.name),
             }
         }
         let found = most.as_ref().map(|(records, backup, target)| {
@@ -99,18 +90,45 @@ impl RecordsAhead {
     }
 }
 
-/// The count and the name of the backup that is furthest beyond `end`, among the newest ones.
-fn furthest(
-    target: &BackupTarget,
-    (data, stop): (&Path, &CancellationToken),
-    (cluster, end): (&str, Applied),
-) -> Result<Option<(u64, String)>, TargetError> {
-    let newest = look::open(target, data, stop)?.newest(BACKUP_ASKED_MANIFESTS)?;
-    let beyond = newest.into_iter().filter_map(|item| {
-        let until = item.manifest.ok().filter(|manifest| manifest.cluster == cluster)?.until;
+/// Each enabled target with the newest backups of this installation, the oldest of them first; `None`: it did not answer within a few
+/// seconds. Blocks.
+#[must_use]
+pub fn newest_backups(settings: Backups, data: &Path, cluster: [u8; 16]) -> Vec<(BackupTarget, Option<Vec<Manifest>>)> {
+    let (deadline, stop) = (Instant::now() + Duration::from_millis(BACKUP_ASK_MS_MAX), CancellationToken::new());
+    let _stop_waiting = stop.clone().drop_guard();
+    let begin = |target: BackupTarget| {
+        let ((answer, answered), asked) = (mpsc::sync_channel(1), target.clone());
+        let (data, stop, runtime) = (data.to_owned(), stop.clone(), tokio::runtime::Handle::try_current().ok());
+        // Not joined: a disk that hangs holds its thread.
+        std::thread::spawn(move || {
+            let _entered = runtime.as_ref().map(tokio::runtime::Handle::enter);
+            let newest =
+                look::open(&asked, &data, &stop).and_then(|repository| repository.newest(BACKUP_ASKED_MANIFESTS));
+            drop(answer.send(newest));
+        });
+        (target, answered)
+    };
+    let (asked, cluster) = (
+        Vec::from_iter(settings.targets.into_iter().filter(|target| target.enabled).map(begin)),
+        HEXLOWER.encode(&cluster),
+    );
+    let own = |newest: Vec<Listed>| {
+        newest.into_iter().filter_map(|item| item.manifest.ok()).filter(|one| one.cluster == cluster).collect()
+    };
+    let wait = |(target, answered): (BackupTarget, mpsc::Receiver<Result<_, TargetError>>)| {
+        let newest = answered.recv_timeout(deadline.saturating_duration_since(Instant::now()));
+        (target, newest.ok().and_then(Result::ok).map(own))
+    };
+    asked.into_iter().map(wait).collect()
+}
+
+/// The count and the name of the backup that is furthest beyond `end`.
+fn furthest(backups: &[Manifest], end: Applied) -> Option<(u64, String)> {
+    let beyond = backups.iter().filter_map(|manifest| {
+        let until = &manifest.until;
         let is_later = generation(until.epoch) == generation(end.epoch)
             && Applied { epoch: until.epoch, index: until.index } > end;
-        is_later.then(|| (until.index.saturating_sub(end.index).max(1), item.name))
+        is_later.then(|| (until.index.saturating_sub(end.index).max(1), manifest.name()))
     });
-    Ok(beyond.max())
+    beyond.max()
 }

@@ -38,6 +38,7 @@ use std::time::Duration;
 use holdfast_base::blobs::BlobStore;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::job::{PANICKED, guard};
 use holdfast_base::ops::metrics;
 use holdfast_core::backups::defaults;
 use holdfast_core::keys::Key;
@@ -48,7 +49,7 @@ use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
-pub use ahead::RecordsAhead;
+pub use ahead::{RecordsAhead, newest_backups};
 pub use alarms::Alarm;
 pub use coming::{Coming, ComingKind};
 pub use histories::{HistorySummary, Origin, Relation};
@@ -636,9 +637,8 @@ impl BackupService {
 
     fn carry_out(&self, job: &Job, cancel: &CancellationToken) {
         tracing::info!(job = job.id, target = job.target, cause = job.cause, work = ?job.work, "backup job started");
-        let ended = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| self.try_carry_out(job, cancel)));
-        let ended = ended
-            .unwrap_or_else(|_| Ended::failed("internal", "the job was interrupted; see the server log".to_owned()));
+        let ended = guard(|| self.try_carry_out(job, cancel));
+        let ended = ended.unwrap_or_else(|| Ended::failed("internal", PANICKED.to_owned()));
         self.note(job, &ended);
         let (state, quiet) = (ended.state, ended.idle && job.cause == jobs::CONTINUOUS);
         match &ended.outcome.code {

@@ -71,6 +71,8 @@ pub const HTTP_REQUEST_SECONDS: &str = "holdfast_http_request_seconds";
 pub const LOGIN_FAILURES_TOTAL: &str = "holdfast_login_failures_total";
 /// Log records that the search index is behind the state (gauge).
 pub const SEARCH_BEHIND_RECORDS: &str = "holdfast_search_behind_records";
+/// Panics of background tasks, by task.
+pub const TASK_PANICS_TOTAL: &str = "holdfast_task_panics_total";
 /// Seconds that one search spent in the index, without reading messages (histogram).
 pub const SEARCH_INDEX_SECONDS: &str = "holdfast_search_index_seconds";
 /// Free bytes on the data disk (gauge).
@@ -140,7 +142,7 @@ const fn metric(name: &'static str, kind: Kind, unit: Unit, help: &'static str) 
 }
 
 /// The table. A metric that is not here does not exist.
-const METRICS: [Metric; 52] = [
+const METRICS: [Metric; 53] = [
     metric(LOG_FSYNC_SECONDS, Kind::Histogram(&LATENCY_BUCKETS_SECONDS), Unit::Seconds, "Time of one log fsync."),
     metric(COMMIT_BATCH_ENTRIES, Kind::Histogram(&BATCH_BUCKETS_ENTRIES), Unit::Count, "Entries in one commit batch."),
     metric(
@@ -202,6 +204,7 @@ const METRICS: [Metric; 52] = [
         Unit::Seconds,
         "When the worst target got its newest backup, Unix time.",
     ),
+    metric(TASK_PANICS_TOTAL, Kind::Counter, Unit::Count, "Panics of background tasks, by task."),
     metric(SEARCH_BEHIND_RECORDS, Kind::Gauge, Unit::Count, "Log records that the search index is behind the state."),
     metric(SITE_LAG_SECONDS, Kind::Gauge, Unit::Seconds, "Age of the oldest change that a site has not confirmed."),
     metric(SITE_AT_RISK_SECONDS, Kind::Gauge, Unit::Seconds, "Age of the oldest change that no other site has."),

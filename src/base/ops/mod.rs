@@ -8,6 +8,7 @@ pub mod disk;
 pub mod encryption;
 
 pub mod durable_file;
+pub mod job;
 pub mod limits;
 pub mod lockfile;
 pub mod logging;
@@ -21,5 +22,7 @@ pub mod log_ring;
 pub(crate) mod redact;
 pub mod startup;
 pub mod support;
+pub mod tasks;
+pub mod tree;
 pub mod work;
 mod zip;

@@ -9,11 +9,12 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use super::durable_file::create_private_file;
+use super::durable_file::{create_private_file, write_private};
 use super::lockfile;
 
 /// The published progress, relative to the data directory.
 pub const FILE: &str = "run/startup.json";
+const FAILURE_FILE: &str = "run/start-failure.txt";
 /// The least time between two writes of [`FILE`] within one step.
 const PUBLISH_INTERVAL: Duration = Duration::from_secs(1);
 /// The least time between two log lines. A shorter step logs nothing.
@@ -135,6 +136,20 @@ fn publish(data: &Path, progress: &Progress) -> io::Result<()> {
 pub fn finish(data: &Path) {
     TRACKERS.lock().remove(data);
     std::fs::remove_file(data.join(FILE)).ok();
+}
+
+/// Records for `doctor` why a start has failed; `None`: it has not.
+pub fn note_failure(data: &Path, reason: Option<&str>) {
+    let path = data.join(FAILURE_FILE);
+    drop(reason.map_or_else(|| std::fs::remove_file(&path), |reason| write_private(&path, reason.as_bytes())));
+}
+
+/// Why the last start has failed, unless the data directory was changed since, as by a repair.
+#[must_use]
+pub fn last_failure(data: &Path) -> Option<String> {
+    let modified = |name: &str| std::fs::metadata(data.join(name)).and_then(|found| found.modified()).ok();
+    let changed = [".", "log", "tls", "pair", "bootstrap", "holdfast.toml"].into_iter().filter_map(modified).max();
+    std::fs::read_to_string(data.join(FAILURE_FILE)).ok().filter(|_| changed <= modified(FAILURE_FILE))
 }
 
 /// The latest report of this process for a directory at or below `root`.

@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use serde::{Serialize, Serializer};
 use utoipa::ToSchema;
 
+use super::tasks::Tasks;
 use crate::clock::now_ms;
 
 /// Everything that works in the background. The codes are for programs, which translate them: they stay as they are.
@@ -260,7 +261,7 @@ impl Work {
 
 /// Where workers of this node say how they stand. Clones share it.
 #[derive(Clone, Default)]
-pub struct WorkBoard(Arc<Mutex<BTreeMap<WorkName, Work>>>);
+pub struct WorkBoard(Arc<Mutex<BTreeMap<WorkName, Work>>>, Tasks);
 
 impl WorkBoard {
     /// Says that this work begins now. What is returned says how it ends.
@@ -273,6 +274,12 @@ impl WorkBoard {
     /// Says when this work comes again; `None`: nobody knows.
     pub fn comes_again(&self, name: WorkName, next_ms: Option<u64>) {
         self.0.lock().entry(name).or_insert_with(|| Work::new(name, WorkState::Idle)).next_ms = next_ms;
+    }
+
+    /// The loops that do the work.
+    #[must_use]
+    pub const fn tasks(&self) -> &Tasks {
+        &self.1
     }
 
     /// All that was told, as it stands.

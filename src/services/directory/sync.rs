@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::reap;
 use holdfast_core::chat::{directories, links};
 use holdfast_core::command::{Actor, Command, EnterByDirectory, Envelope, Retold, SetDirectory, SyncDirectory};
 use holdfast_core::ids::UserId;
@@ -122,7 +123,7 @@ impl Directories {
         let mut at_work = JoinSet::new();
         for second in 1_u64.. {
             tokio::time::sleep(Duration::from_secs(1)).await;
-            while at_work.try_join_next().is_some() {}
+            reap(&mut at_work);
             // A state that cannot be read stops the node by itself.
             let all = directories::all(self.node.projection()).unwrap_or_default();
             self.watches.lock().retain(|id, _| all.iter().any(|one| one.id == *id));

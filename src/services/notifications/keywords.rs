@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::forward_panic;
 use holdfast_core::command::{Actor, Command, Envelope, FollowForKeyword};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
@@ -104,7 +105,7 @@ pub async fn watch_replies(node: Node, hub: Hub) {
         // A state that cannot be read stops the node by itself.
         let work =
             move || replies.into_iter().filter_map(|reply| new_followers(&state, reply).ok()?).collect::<Vec<_>>();
-        for command in tokio::task::spawn_blocking(work).await.unwrap_or_default() {
+        for command in forward_panic(tokio::task::spawn_blocking(work).await).unwrap_or_default() {
             let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::FollowForKeyword(command)) };
             if let Err(error) = node.propose(&envelope).await {
                 tracing::warn!(?error, "a keyword alert in a thread was not delivered");

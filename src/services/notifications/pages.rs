@@ -4,6 +4,7 @@
 use std::cmp::Reverse;
 
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::forward_panic;
 use holdfast_core::event::Root;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::indexes::threads::Selection;
@@ -66,7 +67,7 @@ pub async fn dispatch(node: Node, hub: Hub) {
             changes.into_iter().try_for_each(|change| announce(node.projection(), &hub, change))
         };
         // A state that cannot be read stops the node by itself.
-        drop(tokio::task::spawn_blocking(work).await);
+        drop(forward_panic(tokio::task::spawn_blocking(work).await));
     }
 }
 

@@ -9,6 +9,7 @@ use holdfast_api::{ApiError, App};
 use holdfast_archive::native::Counts;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
+use holdfast_base::ops::job::{self, PANICKED};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::compliance::commands::{Action, ExportNote, ExportScope};
 use holdfast_services::actions::Caller;
@@ -143,15 +144,10 @@ impl Job {
 
     async fn export(self: &Arc<Self>, app: &App, disk: Arc<DiskWatch>) -> Result<ExportJob, ApiError> {
         let (sender, written) = oneshot::channel();
-        let (job, thread_app, runtime) = (Arc::clone(self), app.clone(), tokio::runtime::Handle::current());
-        // Not a thread of the pool, because a lowered priority cannot be raised again.
-        let thread = std::thread::Builder::new().name("export".to_owned()).spawn(move || {
-            holdfast_base::workers::step_back(EXPORT_NICE);
-            let _entered = runtime.enter();
-            drop(sender.send(exporter::write(&thread_app, &job, &disk)));
-        });
-        thread.map_err(io_error)?;
-        let (file, result) = written.await.map_err(ApiError::internal)??;
+        let (this, thread_app) = (Arc::clone(self), app.clone());
+        let write = move || exporter::write(&thread_app, &this, &disk);
+        job::spawn("export", EXPORT_NICE, write, move |result| drop(sender.send(result))).map_err(io_error)?;
+        let (file, result) = written.await.ok().flatten().ok_or_else(|| ApiError::internal(PANICKED))??;
         let bytes = file.metadata().map_err(io_error)?.len();
         let done = ExportJob { state: ExportState::Done, bytes, result: Some(result), ..self.status() };
         self.log_finish(app, done.note()).await?;

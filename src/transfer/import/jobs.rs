@@ -1,6 +1,5 @@
 //! The import service of a node: one archive, and one job at a time on its own thread.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use axum::http::StatusCode;
@@ -9,6 +8,7 @@ use holdfast_archive::Archive;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::{DiskReserve, DiskState, DiskWatch};
 use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::job::{self, PANICKED};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::chat::history;
 use holdfast_core::keys::Key;
@@ -260,14 +260,12 @@ impl Imports {
             detail,
             report,
         };
-        let (this, own_target, own_job) = (self.clone(), target.clone(), job.clone());
-        let work = move || {
-            holdfast_base::workers::step_back(limits::NICE);
-            let _runtime = own_target.runtime.enter();
-            let outcome = catch_unwind(AssertUnwindSafe(|| this.execute(&own_target, &own_job)));
-            this.end(&own_target, outcome.unwrap_or_else(|_| Err(ApiError::internal("the import panicked"))));
+        let (runner, ender) = ((self.clone(), target.clone(), job.clone()), (self.clone(), target.clone()));
+        let end = move |outcome: Option<_>| {
+            ender.0.end(&ender.1, outcome.unwrap_or_else(|| Err(ApiError::internal(PANICKED))))
         };
-        std::thread::Builder::new().name("import".to_owned()).spawn(work).map_err(ApiError::internal)?;
+        job::spawn("import", limits::NICE, move || runner.0.execute(&runner.1, &runner.2), end)
+            .map_err(ApiError::internal)?;
         (state.job, state.running) = (Some(job), Some(target));
         self.save(&state);
         Ok(())

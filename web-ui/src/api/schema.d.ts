@@ -6488,6 +6488,27 @@ export interface components {
             /** @description Empty: none. */
             text: string;
         };
+        /** @description A loop that runs for as long as the server does. */
+        BackgroundTask: {
+            /** @description It has panicked three times, each within ten minutes of the last, and has not run for ten minutes since. */
+            failing: boolean;
+            /** @description Where in the source that was; null: never, or only the server log knows. */
+            location: string | null;
+            /** @description What it does, such as `scheduled_messages`. */
+            name: string;
+            /**
+             * Format: int64
+             * @description When it last panicked, in Unix milliseconds.
+             */
+            panicked_ms: number | null;
+            /**
+             * Format: int32
+             * @description How often it has panicked since the server started.
+             */
+            panics: number;
+            /** @description Its state. */
+            state: "running" | "restarting" | "ended";
+        };
         /** @description A drill of a listing. Of a report that is not to be believed nothing but its name is shown. */
         BackupDrill: {
             /** @description The backup that was restored. */
@@ -17581,6 +17602,8 @@ export interface components {
              * @description The number of the node on which it works.
              */
             member: number;
+            /** @description The loops that run for as long as the server does, by name. */
+            tasks?: components["schemas"]["BackgroundTask"][];
         };
         /** @description How far work is. */
         WorkProgress: {

@@ -48,7 +48,7 @@ async fn examined(app: &AdminState) -> Result<Report, ApiError> {
     {
         return Ok(report.clone());
     }
-    let app = app.clone();
+    let (app, overview) = (app.clone(), serde_json::json!(crate::overview::Overview::of(app, None).await.ok()));
     // The lock goes along: a client that hangs up must not let another look begin.
     let looked = tokio::task::spawn_blocking(move || {
         let patient = Patient {
@@ -61,6 +61,7 @@ async fn examined(app: &AdminState) -> Result<Report, ApiError> {
         let mut report = examine_all(patient)?;
         report.add_sites(&serde_json::json!(crate::overview::sites::SitesStatus::of(&app).ok()));
         report.add_calls(&app.calls.status());
+        report.add_alarms(&overview);
         *last = Some((Instant::now(), report.clone()));
         Ok::<_, std::io::Error>(report)
     });

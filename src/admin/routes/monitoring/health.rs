@@ -69,6 +69,9 @@ pub(crate) async fn readyz(State(app): State<AdminState>, RawQuery(query): RawQu
     if app.node.log().damage().known().is_some() {
         warnings.push("log_damaged");
     }
+    if app.group.work().tasks().list().iter().any(|task| task.failing) {
+        warnings.push("task_failing");
+    }
     let is_usual = of_site.is_some() || reasons == ["not_active"] || (!ready && app.node.is_clustered());
     let mut response = (status, axum::Json(Ready { ready, reasons, warnings })).into_response();
     if is_usual {

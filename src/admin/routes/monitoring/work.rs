@@ -7,6 +7,7 @@ use holdfast_api::{ApiError, Problem};
 use holdfast_backup::restore::desk::{JobState as RestoreState, RestoreJob};
 use holdfast_backup::service::{Coming, ComingKind, Job, JobKind, JobState};
 use holdfast_base::clock::now_ms;
+use holdfast_base::ops::tasks::Task;
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_replication::PairStatus;
 use holdfast_store::projection::Stats;
@@ -24,6 +25,9 @@ pub(crate) struct WorkList {
     member: u64,
     /// What is at work, what waits, what failed, then the rest; the newest first.
     items: Vec<Work>,
+    /// The loops that run for as long as the server does, by name.
+    #[schema(required = false)]
+    tasks: Vec<Task>,
 }
 
 /// What works in the background of this node, or did: backups, restores, upkeep, the pair.
@@ -32,7 +36,7 @@ pub(crate) struct WorkList {
 pub(crate) async fn list(State(app): State<AdminState>, _auditor: Auditor) -> Result<axum::Json<WorkList>, ApiError> {
     let pair = app.group.status().await;
     let items = app.look(move |app| all(app, pair.as_ref())).await?;
-    Ok(axum::Json(WorkList { member: app.group.member().into(), items }))
+    Ok(axum::Json(WorkList { member: app.group.member().into(), items, tasks: app.group.work().tasks().list() }))
 }
 
 fn all(app: &AdminState, pair: Option<&PairStatus>) -> Result<Vec<Work>, ApiError> {

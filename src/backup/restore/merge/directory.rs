@@ -1,11 +1,12 @@
 //! A quarantine or a data directory as the source of a merge. It is only read: a state is copied before it is opened.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::{fs, io};
 
 use data_encoding::HEXLOWER;
+use holdfast_base::ops::tree::{bytes_in, copy_tree};
 use holdfast_core::retention::manifest::Manifest;
 use holdfast_store::oplog::{self, ArchiveHeader, LogError, RecordPosition};
 use holdfast_store::projection::{Options, Projection, ProjectionError, snapshot};
@@ -308,26 +309,4 @@ fn usable(opened: std::result::Result<Projection, ProjectionError>) -> Result<Op
 fn continues(log: &Path, state: &Projection) -> bool {
     let at = state.applied();
     records(log, at.index).next().is_none_or(|entry| entry.index != at.index || entry.epoch == at.epoch)
-}
-
-fn bytes_in(path: &Path) -> u64 {
-    match path.read_dir() {
-        Ok(entries) => entries.flatten().map(|entry| bytes_in(&entry.path())).sum(),
-        Err(_) => path.metadata().map_or(0, |file| file.len()),
-    }
-}
-
-fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
-    holdfast_base::ops::durable_file::create_private_dir(to)?;
-    for entry in from.read_dir()? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        if entry.file_type()?.is_dir() {
-            copy_tree(&entry.path(), &target)?;
-        } else {
-            // The source may be read-only, and the copy must not be.
-            io::copy(&mut fs::File::open(entry.path())?, &mut fs::File::create(target)?)?;
-        }
-    }
-    Ok(())
 }

@@ -21,6 +21,7 @@ import { cancelImport } from "../transfer/calls";
 import { cancelJob, stopImport, stopMessagesRestore, stopServerRestore, type Work, work } from "./calls";
 import { type Machine, useEach, useMachineName, useMachines } from "./machines";
 import { Silent } from "./Silent";
+import { Tasks } from "./Tasks";
 
 /** A piece of work and the server that does it. */
 interface Row {
@@ -125,6 +126,11 @@ export default function Jobs() {
           ]}
         />
       </Card>
+      <Tasks
+        rows={each.flatMap(({ machine, reading }) =>
+          (reading.data?.tasks ?? []).map((task) => ({ server: nameOf(machine), task })),
+        )}
+      />
       <Confirm
         opened={cancelling !== null}
         title={t("system.jobs.stop_title", { name: cancelling ? nameOfWork(cancelling.work) : "" })}

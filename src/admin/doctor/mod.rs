@@ -1,5 +1,7 @@
 //! `holdfast doctor`: looks at what makes a server fail later, and says in one sentence what to do about each.
-//! Must never change anything but one small file that it writes to measure the disk and removes again.
+//! Must never change anything but its own scratch files, which it removes again.
+
+mod stopped;
 
 use std::fs;
 use std::io::{self, Write};
@@ -25,6 +27,9 @@ use crate::limits::{
     DOCTOR_FSYNC_WARN_MS, OPEN_FILES_WANTED,
 };
 use crate::update::{Installed, check_keys};
+
+const ALARMS: &str = "alarms";
+const NOT_RUNNING: &str = "no server is running on this data directory";
 
 /// All checks, and the worst verdict among them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -80,6 +85,39 @@ impl Report {
                 format!("listening on {listen}; firewalls must allow port {port} for UDP and TCP, not only HTTPS"),
             ),
         });
+    }
+
+    /// Adds the alarms, from the overview of a running server. Those about sites have a check of their own.
+    pub fn add_alarms(&mut self, overview: &serde_json::Value) {
+        let Some(findings) = overview["findings"].as_array() else { return };
+        let text = |finding: &serde_json::Value, name: &str| finding[name].as_str().unwrap_or_default().to_owned();
+        let alarms = Vec::from_iter(
+            findings.iter().filter(|one| one["level"] != "info" && !text(one, "code").starts_with("site_")),
+        );
+        let found = Vec::from_iter(alarms.iter().map(|alarm| text(alarm, "code"))).join(", ");
+        // A quarantine has what the log lost, and its alarm names the command.
+        let first =
+            alarms.iter().find(|alarm| alarm["code"] == "records_unmerged" && alarms[0]["code"] == "records_lost");
+        self.add(match first.or(alarms.first()) {
+            None => Check::ok(ALARMS, "none"),
+            Some(first) if first["level"] == "critical" => Check::fail(ALARMS, found, text(first, "detail")),
+            Some(first) => Check::warn(ALARMS, found, text(first, "detail")),
+        });
+    }
+
+    /// The one thing to do now. A failure comes first, then starting a stopped server, then an alarm, then another warning.
+    #[must_use]
+    pub fn next_step(&self) -> Option<&str> {
+        let with = |verdict| self.checks.iter().filter(move |check| check.verdict == verdict);
+        let is_stopped = self.checks.iter().any(|check| check.name == "lock" && check.found == NOT_RUNNING);
+        let warning = with(Verdict::Warn).min_by_key(|check| check.name != ALARMS);
+        let start =
+            is_stopped.then_some("Start the server (`systemctl start holdfast`), then run `holdfast doctor` again.");
+        with(Verdict::Fail)
+            .next()
+            .map(|check| check.advice.as_str())
+            .or(start)
+            .or(warning.map(|check| check.advice.as_str()))
     }
 
     fn add(&mut self, check: Check) {
@@ -147,7 +185,11 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
     };
     let report = match witness_number(patient.data) {
         Some(member) => examine_witness(&options, member),
-        None => examine(&options).with(vec![check_encryption(patient.data, config.storage.require_encrypted)]),
+        None => {
+            let is_stopped = matches!(lockfile::holder(patient.data), Ok(None));
+            let report = examine(&options).with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
+            report.with(if is_stopped { stopped::checks(patient.data) } else { Vec::new() })
+        }
     };
     let report = match Installed::of_this_program() {
         Installed::Managed(places) => report.with(vec![check_keys(&places.keys())]),
@@ -441,7 +483,7 @@ fn check_open_files() -> Check {
 fn check_lock(holder: Result<Option<Option<u32>>, lockfile::LockError>) -> Check {
     const NAME: &str = "lock";
     match holder {
-        Ok(None) => Check::ok(NAME, "no server is running on this data directory"),
+        Ok(None) => Check::ok(NAME, NOT_RUNNING),
         Ok(Some(Some(pid))) => Check::ok(NAME, format!("a server is running: process {pid}")),
         Ok(Some(None)) => Check::warn(NAME, "locked by an unknown process", "Find it with: fuser <data>/run/lock"),
         Err(error) => Check::fail(NAME, error.to_string(), "Check the owner of the data directory."),

@@ -1,0 +1,206 @@
+//! The checks of a server that does not run: its log, its state, its backups and its last start. Must never change its data: the state
+//! is opened as a copy.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use holdfast_backup::manifest::Manifest;
+use holdfast_backup::service::newest_backups;
+use holdfast_base::ops::check::Check;
+use holdfast_base::ops::datadir::read_identity;
+use holdfast_base::ops::disk::free_bytes;
+use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::startup;
+use holdfast_base::ops::tree::{bytes_in, copy_tree};
+use holdfast_core::keys::Key;
+use holdfast_core::rows::{BackupPlace, BackupTarget, Backups};
+use holdfast_core::view::ViewExt as _;
+use holdfast_store::oplog::{self, VerifyReport};
+use holdfast_store::projection::{Applied, Options, Projection, snapshot};
+
+use crate::limits::{DOCTOR_STATE_BYTES_MAX, DOCTOR_STATE_ROOM_FACTOR};
+use crate::overview::shell_word;
+
+pub(super) fn checks(data: &Path) -> Vec<Check> {
+    // Another check says what is wrong with the directory.
+    let Ok((node, Ok(cluster))) = read_identity(data).map(|identity| (identity.node, identity.cluster_id_bytes()))
+    else {
+        return Vec::new();
+    };
+    let failure = startup::last_failure(data).map(|reason| {
+        Check::fail("start", format!("the last start failed: {reason}"), "Correct that, then start the server.")
+    });
+    if holdfast_replication::is_repair_pending(data) {
+        return [Check::ok("log", "the next start repairs it")].into_iter().chain(failure).collect();
+    }
+    let log = match oplog::verify(&data.join("log"), &mut drop) {
+        Err(error) if data.join("log").exists() => {
+            return vec![Check::fail("log", error.to_string(), "Check the disk, and the owner of the data directory.")];
+        }
+        log => log.unwrap_or_default(),
+    };
+    let state = State::read(data, cluster, failure.is_some() || !log.is_clean() || log.segments == 0);
+    let backups = state.backups.clone().map(|settings| newest_backups(settings, data, cluster)).unwrap_or_default();
+    let repair = Repair { data, has_other_node: holdfast_replication::has_other_node(data, node), backups: &backups };
+    let mut checks = vec![repair.check_log(&log, state.index), state.check];
+    checks.extend(check_backups(&backups).into_iter().chain(failure));
+    checks
+}
+
+/// What a start would begin with: the stored state, or else the newest intact snapshot.
+struct State {
+    check: Check,
+    /// Its last record; `None`: it was not read.
+    index: Option<u64>,
+    backups: Option<Backups>,
+}
+
+impl State {
+    /// A large one is read only if `is_needed`.
+    fn read(data: &Path, cluster: [u8; 16], is_needed: bool) -> Self {
+        let (dir, scratch) = (data.join("state"), data.join("run").join(format!(".doctor-{}", std::process::id())));
+        let snapshots = snapshot::list_snapshots(&data.join("snapshots")).unwrap_or_default();
+        let bytes = snapshots.iter().chain([&dir]).map(|dir| bytes_in(dir)).max().unwrap_or(0);
+        let unread = |check| Self { check, index: None, backups: None };
+        if bytes > DOCTOR_STATE_BYTES_MAX && !is_needed {
+            return unread(Check::ok("state", "large, so not read here; the server verifies it"));
+        }
+        if free_bytes(data).is_ok_and(|free| free / DOCTOR_STATE_ROOM_FACTOR < bytes) {
+            return unread(Check::warn("state", "not read: there is no space for a copy", "Free disk space."));
+        }
+        let options = Options::new(&scratch, cluster, Arc::new(|_| {}));
+        let open = |snapshot: Option<&Path>| -> Result<_, Box<dyn std::error::Error>> {
+            drop(std::fs::remove_dir_all(&scratch));
+            create_private_dir(&scratch)?;
+            let opened = match snapshot {
+                Some(snapshot) => Projection::open_from_snapshot(&options, snapshot)?,
+                None => {
+                    copy_tree(&dir, &scratch.join("state"))?;
+                    Projection::open(&options)?
+                }
+            };
+            Ok((opened.applied.index, opened.projection.row::<Backups>(Key::Backups)?.map(Arc::unwrap_or_clone)))
+        };
+        let stored = open(None);
+        let check = match &stored {
+            Ok((index, _)) => Check::ok("state", format!("intact up to record {index}")),
+            Err(_) if !dir.exists() => Check::ok("state", "none: the next start builds it"),
+            Err(error) => Check::warn("state", error.to_string(), "The next start rebuilds it. Check the disk."),
+        };
+        let found = stored.ok().or_else(|| snapshots.iter().rev().find_map(|snapshot| open(Some(snapshot)).ok()));
+        drop(std::fs::remove_dir_all(&scratch));
+        let (index, backups) = found.unwrap_or_default();
+        Self { check, index: Some(index), backups }
+    }
+}
+
+/// Each enabled target with this installation's newest backups; `None`: it did not answer.
+type Targets = [(BackupTarget, Option<Vec<Manifest>>)];
+
+fn check_backups(targets: &Targets) -> Option<Check> {
+    let describe = |(target, backups): &(BackupTarget, Option<Vec<Manifest>>)| match backups.as_deref() {
+        Some([.., newest]) => format!("{}: {} up to record {}", target.name, newest.name(), newest.until.index),
+        Some([]) => format!("{}: no backup", target.name),
+        None => format!("{}: no answer", target.name),
+    };
+    let found = Vec::from_iter(targets.iter().map(describe)).join("; ");
+    let is_good = targets.iter().all(|(_, backups)| backups.as_ref().is_some_and(|backups| !backups.is_empty()));
+    (!targets.is_empty()).then(|| match is_good {
+        true => Check::ok("backups", found),
+        false => Check::warn("backups", found, "Mount the disk, or check the network."),
+    })
+}
+
+/// Chooses the repair of a log that saves the most.
+struct Repair<'a> {
+    data: &'a Path,
+    has_other_node: bool,
+    backups: &'a Targets,
+}
+
+impl Repair<'_> {
+    /// `applied` is the last record that the state has.
+    fn check_log(&self, log: &VerifyReport, applied: Option<u64>) -> Check {
+        const NAME: &str = "log";
+        let (first, last) = (log.first_index.unwrap_or(1), log.last.map(|last| last.index));
+        let damage = log.findings.first().map(|first| {
+            format!("the log is damaged at record {} ({}: {})", first.index, first.path.display(), first.what)
+        });
+        let Some(applied) = applied else {
+            let advice = "Free disk space, then run `holdfast doctor` again.";
+            return damage.map_or_else(|| Check::ok(NAME, "intact"), |found| Check::fail(NAME, found, advice));
+        };
+        let mend = format!(
+            "Run `holdfast log mend {}`: it continues from the state, which has the records.",
+            self.data_flag()
+        );
+        if log.segments == 0 && applied > 0 {
+            return Check::fail(NAME, "the log is missing", mend);
+        }
+        if first > applied + 1 {
+            let found = format!("the log begins at record {first}, and no state or snapshot has the records before it");
+            return Check::fail(NAME, found, self.restore(None).unwrap_or_else(|| self.restore_by_hand()));
+        }
+        if let Some(found) = damage {
+            let (pieces, gaps) = oplog::pieces(&self.data.join("log"), applied + 1).unwrap_or_default();
+            if gaps.iter().all(|gap| gap.records() == 0) {
+                let advice = "The state has those records. Start the server, run `holdfast backup now --full`, and check the disk.";
+                return Check::warn(NAME, found, advice);
+            }
+            let end = pieces.last().map(|piece| Applied::from(piece.end)).unwrap_or_default();
+            let index = gaps.iter().map(|gap| gap.last).fold(end.index, u64::max);
+            let mend = || {
+                format!(
+                    "No known backup has all of its records. Run `holdfast log mend {}`: it discards only the unreadable ones.",
+                    self.data_flag()
+                )
+            };
+            return Check::fail(NAME, found, self.restore(Some(Applied { index, ..end })).unwrap_or_else(mend));
+        }
+        match last
+            .filter(|last| *last < applied)
+            .map(|last| format!("the log has lost records {} to {applied}", last + 1))
+        {
+            Some(found) if self.has_other_node => Check::warn(NAME, found, "Start the server: another node has them."),
+            Some(found) => Check::fail(NAME, found, mend),
+            None => Check::ok(NAME, format!("intact, {} records", log.entries)),
+        }
+    }
+
+    fn data_flag(&self) -> String {
+        format!("--data {}", path_word(&self.data.to_string_lossy()))
+    }
+
+    /// Where the data comes from instead: another node, or the furthest backup if it reaches `end`.
+    fn restore(&self, end: Option<Applied>) -> Option<String> {
+        if self.has_other_node {
+            let text = "Another node has these records. Keep this data directory, and join again with an empty one, as under \"A machine \
+                        is replaced\" in the manual. If no other node is left, run `holdfast log mend`.";
+            return Some(text.to_owned());
+        }
+        let all = self.backups.iter().flat_map(|(target, all)| all.iter().flatten().map(move |one| (target, one)));
+        let (target, backup) = all.max_by_key(|(_, one)| (one.until.epoch, one.until.index))?;
+        if end.is_some_and(|end| backup.until.index < end.index || backup.until.epoch < end.epoch) {
+            return None;
+        }
+        let from = match &target.place {
+            Some(BackupPlace::Directory(place)) => format!("--from {}", path_word(&place.path)),
+            _ => "--target-file FILE".to_owned(),
+        };
+        let (key, name) = (if backup.is_encrypted() { " --key KEY_FILE" } else { "" }, backup.name());
+        Some(format!(
+            "Restore from {}; the present data is moved aside: `holdfast restore {from} --backup {name}{key} --force --replace-original {}`.",
+            target.name,
+            self.data_flag()
+        ))
+    }
+
+    fn restore_by_hand(&self) -> String {
+        format!("Restore a backup: `holdfast restore --from DIR --force --replace-original {}`.", self.data_flag())
+    }
+}
+
+/// A path as a shell needs it.
+fn path_word(path: &str) -> String {
+    Vec::from_iter(path.split('/').map(shell_word)).join("/")
+}

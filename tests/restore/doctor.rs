@@ -1,0 +1,187 @@
+//! After a disaster, an admin who does only what `holdfast doctor` prints gets a healthy server with all data that could be saved.
+
+use std::path::{Path, PathBuf};
+
+use crate::support::backup::back_up_on;
+use crate::support::damage::{flip, lose_end_later};
+use crate::support::files::{send_file, stored_at};
+use crate::support::people::log_in;
+use crate::support::retention::NO_INDEX;
+use crate::support::{Command, Options, PASSWORD, Person, Server};
+
+/// A server with the message "first", which is in a full backup.
+struct Office {
+    server: Server,
+    owner: Person,
+    channel: String,
+    place: tempfile::TempDir,
+}
+
+fn copy(from: &Path, to: &Path) {
+    drop(std::fs::remove_dir_all(to));
+    assert!(std::process::Command::new("cp").arg("-a").args([from, to]).status().unwrap().success());
+}
+
+impl Office {
+    async fn open() -> Self {
+        let (server, owner) = Server::start_set_up(Options::plain().config(NO_INDEX)).await;
+        let (channel, place) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
+        owner.say(&channel, "first").await;
+        std::fs::create_dir(place.path().join("backups")).unwrap();
+        owner.add_backup_target(&place.path().join("backups")).await;
+        Self { server, owner, channel, place }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.server.data().join(name)
+    }
+
+    async fn say(&self, texts: &[&str]) {
+        for text in texts {
+            self.owner.say(&self.channel, text).await;
+        }
+    }
+
+    /// Damages the record with this text.
+    fn rot(&self, text: &str) {
+        let segment = self.path(&format!("log/{:020}.seg", 1));
+        let mut bytes = std::fs::read(&segment).unwrap();
+        let at = bytes.windows(text.len()).position(|window| window == text.as_bytes()).unwrap();
+        bytes[at] ^= 1;
+        std::fs::write(segment, bytes).unwrap();
+    }
+
+    async fn run(&self, line: &str) {
+        let mut words = Vec::from_iter(line.split(' ').skip(1));
+        words.extend(line.contains("log mend").then_some("--yes"));
+        let command = if line.contains(" --data ") { Command::new(&words) } else { self.server.command(&words) };
+        command.run().await.expect(0);
+    }
+
+    /// Follows the doctor until it has only its advice for a new server. Returns the commands' names and the channel's texts.
+    async fn follow_doctor(mut self) -> (Vec<String>, Vec<String>) {
+        let mut done = Vec::new();
+        loop {
+            let doctor = self.server.command(&["doctor"]).run().await;
+            let step = doctor.stdout.rsplit_once("Next step: ").unwrap_or_else(|| panic!("{doctor:?}")).1;
+            assert!(done.len() < 8, "{done:?} {doctor:?}");
+            let commands = Vec::from_iter(step.split('`').filter(|part| part.starts_with("holdfast ")));
+            if step.starts_with("Start the server") {
+                self.server.restart().await;
+                done.push("start".to_owned());
+                // The first comparison with the targets follows the start.
+                self.server.command(&["backup", "verify", "disk"]).run().await;
+            } else if commands.is_empty() || step.contains("holdfast pair") {
+                doctor.expect(0);
+                break;
+            }
+            for line in commands.into_iter().filter(|line| !line.contains("holdfast doctor")) {
+                // A preview is followed by the merge itself.
+                self.run(line.trim_end_matches(" --dry-run")).await;
+                done.push(
+                    Vec::from_iter(line.split(' ').skip(1).take_while(|word| !word.starts_with('-')).take(2)).join(" "),
+                );
+            }
+        }
+        let api = self.server.api();
+        let owner = Person::from_answer(&api, &log_in(&api, &self.owner.username, PASSWORD).await.json());
+        let texts = owner.history(&self.channel).await.into_iter().map(|one| one["body"].as_str().unwrap().to_owned());
+        (done, texts.collect())
+    }
+
+    async fn assert_recovers(self, steps: &[&str], texts: &[&str]) {
+        let (done, found) = self.follow_doctor().await;
+        assert_eq!(done, steps);
+        assert_eq!(found, texts);
+    }
+}
+
+#[tokio::test]
+async fn a_damaged_state() {
+    let mut office = Office::open().await;
+    office.say(&["second"]).await;
+    office.server.stop().await;
+    let files = office.path("state").read_dir().unwrap().map(|entry| entry.unwrap().path());
+    files
+        .filter(|path| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0))
+        .for_each(|path| flip(&path));
+    office.assert_recovers(&["start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_missing_log() {
+    let mut office = Office::open().await;
+    office.say(&["second"]).await;
+    office.server.stop().await;
+    std::fs::remove_dir_all(office.path("log")).unwrap();
+    office.assert_recovers(&["log mend", "start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_log_that_lost_its_end() {
+    let mut office = Office::open().await;
+    let lose_end = lose_end_later(office.server.data());
+    office.say(&["second"]).await;
+    office.server.stop().await;
+    lose_end();
+    office.assert_recovers(&["log mend", "start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_damaged_log_whose_records_a_backup_has() {
+    let mut office = Office::open().await;
+    office.say(&["zqdamaged", "third"]).await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    office.server.stop().await;
+    office.rot("zqdamaged");
+    std::fs::remove_dir_all(office.path("state")).unwrap();
+    office.assert_recovers(&["restore", "start"], &["first", "zqdamaged", "third"]).await;
+}
+
+#[tokio::test]
+async fn a_damaged_log_with_records_that_no_backup_has() {
+    let mut office = Office::open().await;
+    office.say(&["zqdamaged", "third"]).await;
+    office.server.stop().await;
+    office.rot("zqdamaged");
+    std::fs::remove_dir_all(office.path("state")).unwrap();
+    office.assert_recovers(&["log mend", "start"], &["first", "third"]).await;
+}
+
+#[tokio::test]
+async fn a_machine_that_was_rolled_back() {
+    let mut office = Office::open().await;
+    let image = office.place.path().join("image");
+    office.server.stop().await;
+    copy(office.server.data(), &image);
+    office.server.restart().await;
+    let api = office.server.api();
+    office.owner = Person::from_answer(&api, &log_in(&api, &office.owner.username, PASSWORD).await.json());
+    office.say(&["second"]).await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    office.server.stop().await;
+    copy(&image, office.server.data());
+    office.assert_recovers(&["start", "merge", "backup accept-loss"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_damaged_backup() {
+    let office = Office::open().await;
+    let file = send_file(&office.owner, &office.channel, "contract.txt", b"signed").await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    flip(&stored_at(&office.place.path().join("backups"), &file));
+    office.server.command(&["backup", "verify", "disk"]).run().await.expect(1);
+    office.assert_recovers(&["backup now"], &["first", file["body"].as_str().unwrap()]).await;
+}
+
+#[tokio::test]
+async fn the_cause_of_any_failed_start_is_named() {
+    let mut office = Office::open().await;
+    office.server.stop().await;
+    std::fs::remove_dir_all(office.path("backup")).unwrap();
+    std::fs::write(office.path("backup"), "no directory").unwrap();
+    office.server.command(&["serve", "--no-tls"]).run().await.expect(1);
+    assert!(office.server.command(&["doctor"]).run().await.expect(1).stdout.contains("the last start failed"));
+    std::fs::remove_file(office.path("backup")).unwrap();
+    office.assert_recovers(&["start"], &["first"]).await;
+}
