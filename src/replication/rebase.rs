@@ -11,7 +11,7 @@ use holdfast_core::ids::Hlc;
 use holdfast_core::keys::Key;
 use holdfast_core::view::View as _;
 use holdfast_store::last_copy;
-use holdfast_store::node::set_state_aside;
+use holdfast_store::node::{quarantine_other_history, set_state_aside};
 use holdfast_store::oplog::{self, Ancestry, Lineage, LogError, LogPosition, LogWriter, Met, RecordPosition};
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
 use holdfast_store::projection::{Applied, Options, Projection};
@@ -31,8 +31,10 @@ struct Base {
     dir: PathBuf,
     is_snapshot: bool,
     at: Applied,
-    /// A state does not store it, so it is lost with the record.
+    /// From a snapshot's manifest, or from the log.
     chain: Option<[u8; 32]>,
+    /// What a state has stored of it.
+    stored_chain: Option<[u8; 32]>,
 }
 
 /// What a start would make of the log, the state and the snapshots.
@@ -54,6 +56,8 @@ pub struct Rebase {
     hlc: Hlc,
     /// The state in use, if it is intact.
     state: Option<Applied>,
+    /// The state and the snapshots that the log contradicts.
+    foreign: Vec<(Applied, PathBuf)>,
     /// The later records are of another history, and have to be merged.
     is_fork: bool,
     /// Later records of the old log, which are kept.
@@ -69,6 +73,8 @@ impl Diagnosis {
         finish_pending(place)?;
         let (log_dir, has_peers) = (place.data.join("log"), has_peers(place)?);
         let mut bases = bases_in(place, &place.data, &place.data.join("snapshots"))?;
+        let foreign =
+            bases.extract_if(.., |base| base.is_foreign(&log_dir)).map(|base| (base.at, base.path())).collect();
         let state = bases.iter().find(|base| !base.is_snapshot).map(|base| base.at);
         let (end, lineage, refusal) = match open_log(place) {
             Ok(log) => {
@@ -103,7 +109,7 @@ impl Diagnosis {
             return Ok(refusal.map_or(Self::Starts, Self::Refuses));
         };
         let kept = end.index.saturating_sub(base.at.index);
-        Ok(Self::Rebase(Box::new(Rebase { base, lineage, hlc: end.hlc, state, is_fork: false, kept })))
+        Ok(Self::Rebase(Box::new(Rebase { base, lineage, hlc: end.hlc, state, foreign, is_fork: false, kept })))
     }
 }
 
@@ -126,7 +132,7 @@ impl Rebase {
         {
             return Err(refuse("only a server that was never in a pair or cluster can return to a quarantined state"));
         }
-        let base = Base { dir, is_snapshot: false, at: state.applied(), chain: None };
+        let base = Base::of_state(&dir, &state);
         let log = open_log(place).map_err(io::Error::other)?;
         let (end, own) = (log.last_position(), log.lineage());
         let shared = own.end_of(base.at.epoch).filter(|shared| *shared < base.at.index).unwrap_or(0);
@@ -138,7 +144,15 @@ impl Rebase {
         if !can_merge {
             return Err(refuse("the records written since cannot be merged into that state"));
         }
-        Ok(Self { base, lineage, hlc: end.hlc, state: None, is_fork: true, kept: end.index - shared })
+        Ok(Self {
+            base,
+            lineage,
+            hlc: end.hlc,
+            state: None,
+            foreign: Vec::new(),
+            is_fork: true,
+            kept: end.index - shared,
+        })
     }
 
     /// The last record that the state or snapshot includes.
@@ -150,7 +164,7 @@ impl Rebase {
     /// The directory of the state or snapshot.
     #[must_use]
     pub fn source(&self) -> PathBuf {
-        if self.base.is_snapshot { self.base.dir.clone() } else { self.base.dir.join("state") }
+        self.base.path()
     }
 
     /// Carries it out, and returns where the old log is. Can be repeated after a crash.
@@ -161,6 +175,7 @@ impl Rebase {
         if place.bootstrap().exists() {
             fs::remove_dir_all(place.bootstrap())?;
         }
+        quarantine_other_history(&place.data, &self.foreign)?;
         self.stage_snapshot(place)?;
         self.stage_log(place)?;
         let quarantine = place.data.join("quarantine");
@@ -209,10 +224,28 @@ impl Rebase {
 }
 
 impl Base {
+    fn of_state(dir: &Path, state: &Projection) -> Self {
+        let stored_chain = state.stored_chain().ok().flatten();
+        Self { dir: dir.to_owned(), is_snapshot: false, at: state.applied(), chain: None, stored_chain }
+    }
+
+    fn path(&self) -> PathBuf {
+        if self.is_snapshot { self.dir.clone() } else { self.dir.join("state") }
+    }
+
+    /// Whether the log has another record where it ends.
+    fn is_foreign(&self, log_dir: &Path) -> bool {
+        let in_log = oplog::chain_hash_after(log_dir, self.at.index).ok().flatten();
+        self.chain.or(self.stored_chain).zip(in_log).is_some_and(|(own, in_log)| own != in_log)
+    }
+
     /// Where the new log begins. A lost chain hash is replaced by one that no other log or backup has.
     fn position(&self) -> RecordPosition {
         let Applied { epoch, index } = self.at;
-        let chain = self.chain.unwrap_or_else(|| blake3::hash(format!("mended {epoch} {index}").as_bytes()).into());
+        let chain = self
+            .chain
+            .or(self.stored_chain)
+            .unwrap_or_else(|| blake3::hash(format!("mended {epoch} {index}").as_bytes()).into());
         RecordPosition { index, epoch, chain }
     }
 }
@@ -242,12 +275,17 @@ fn open_state(place: &Place, dir: &Path) -> io::Result<Option<Projection>> {
 }
 
 fn bases_in(place: &Place, dir: &Path, snapshots: &Path) -> io::Result<Vec<Base>> {
-    let of_state =
-        |state: Projection| Base { dir: dir.to_owned(), is_snapshot: false, at: state.applied(), chain: None };
+    let of_state = |state: Projection| Base::of_state(dir, &state);
     let of_snapshot = |dir: PathBuf| {
         let manifest = snapshot::verify_snapshot(&dir).ok()?;
         let chain = HEXLOWER.decode(manifest.chain.as_bytes()).ok()?.try_into().ok();
-        Some(Base { dir, is_snapshot: true, at: Applied { epoch: manifest.epoch, index: manifest.index }, chain })
+        Some(Base {
+            dir,
+            is_snapshot: true,
+            at: Applied { epoch: manifest.epoch, index: manifest.index },
+            chain,
+            stored_chain: None,
+        })
     };
     let snapshots = snapshot::list_snapshots(snapshots).map_err(io::Error::other)?;
     Ok(snapshots.into_iter().filter_map(of_snapshot).chain(open_state(place, dir)?.map(of_state)).collect())

@@ -82,14 +82,18 @@ impl Unmerged {
     }
 }
 
+/// Creates the directory that [`quarantine`] uses for this name.
+pub(crate) fn create_directory(data: &Path, name: &str) -> io::Result<PathBuf> {
+    let dir = data.join("quarantine").join(format!("{PREFIX}{name}"));
+    create_private_dir(&dir).map(|()| dir)
+}
+
 /// Moves those of these directories that are not empty into quarantine, and gives their new parent. Can be repeated after a crash.
 ///
 /// # Errors
 /// When the disk refuses.
 pub fn quarantine(data: &Path, name: &str, reason: &str, sources: &[PathBuf]) -> io::Result<PathBuf> {
-    let root = data.join("quarantine");
-    let dir = root.join(format!("{PREFIX}{name}"));
-    create_private_dir(&dir)?;
+    let (root, dir) = (data.join("quarantine"), create_directory(data, name)?);
     write_private(&dir.join(REASON), format!("{reason}\n").as_bytes())?;
     sync_dir(&root).and_then(|()| sync_dir(data))?;
     for source in sources {

@@ -21,6 +21,17 @@ pub fn forget_from(file: &File, first: u64) {
     let _ = fadvise(file, first, None, Advice::DontNeed);
 }
 
+/// Syncs `file` and forgets it, so that what is read from it next is on the disk. After a failed sync, also one of an earlier process, the
+/// system's memory has bytes that the disk lacks, and no later sync writes or reports them.
+///
+/// # Errors
+/// When the sync fails.
+pub fn sync_and_forget(file: &File) -> io::Result<()> {
+    let synced = file.sync_data();
+    forget(file);
+    synced
+}
+
 /// How much of a file was read from its beginning.
 #[derive(Debug, Default)]
 pub struct Passed {

@@ -3,19 +3,37 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use data_encoding::HEXLOWER;
+use holdfast_base::ops::durable_file::write_private;
+use holdfast_core::entry::Digest;
+
 use super::Node;
+use super::history::parse_chain;
 use super::watermark::Marks;
 use crate::last_copy::{self, Evidence, Unmerged};
 use crate::projection::{Applied, snapshot};
 
+/// Beside a quarantined state: the chain hash of its last record, in hex.
+const CHAIN: &str = "chain.txt";
+/// Added to its reason once the log has another record in that place, which stays true after the log is trimmed.
+const REPLACED: &str = "the log now has other records in their place";
+
 /// Moves a state that is ahead of the log into quarantine, with the snapshots that are: it may be the last copy of the lost records.
-pub(super) fn quarantine_state(data: &Path, state: Applied, log_end: u64) -> io::Result<PathBuf> {
+pub(super) fn quarantine_state(
+    data: &Path,
+    (state, chain): (Applied, Option<Digest>),
+    log_end: u64,
+) -> io::Result<PathBuf> {
+    let name = format!("state-{}-{}", state.index, state.epoch);
+    if let Some(chain) = chain {
+        write_private(&last_copy::create_directory(data, &name)?.join(CHAIN), HEXLOWER.encode(&chain).as_bytes())?;
+    }
     let mut sources = snapshot::list_snapshots(&data.join("snapshots")).map_err(io::Error::other)?;
     sources.retain(|dir| snapshot::read_manifest(dir).is_ok_and(|manifest| manifest.index > log_end));
     sources.push(data.join("state"));
     let reason =
         format!("the log lost records {} to {}, and this state still has their effects", log_end + 1, state.index);
-    last_copy::quarantine(data, &format!("state-{}-{}", state.index, state.epoch), &reason, &sources)
+    last_copy::quarantine(data, &name, &reason, &sources)
 }
 
 /// Quarantines the state of a stopped node whose log ends before it, and records the loss in the watermark.
@@ -26,7 +44,7 @@ pub fn set_state_aside(data: &Path, state: Applied, log_end: u64) -> io::Result<
     let mut marks = Marks::read(&data.join("pair"));
     (marks.durable, marks.applied) = (marks.durable.max(state), marks.applied.max(state));
     marks.store(&data.join("pair"))?;
-    quarantine_state(data, state, log_end).map(drop)
+    quarantine_state(data, (state, None), log_end).map(drop)
 }
 
 impl Unmerged {
@@ -76,7 +94,13 @@ impl Node {
     /// # Errors
     /// When it cannot be removed.
     pub fn release_if_recovered(&self, kept: &Unmerged) -> io::Result<bool> {
-        let without_copy = u64::from(!kept.last_record().is_some_and(|record| self.has_applied(record)));
+        let last = kept.last_record().filter(|record| self.has_applied(*record) && !kept.reason.contains(REPLACED));
+        // Two copies of one data directory start the same epochs.
+        let chain = std::fs::read_to_string(kept.dir.join(CHAIN)).ok().and_then(|hex| parse_chain(&hex));
+        if last.is_some_and(|record| super::history::contradicts(self.log(), record, chain)) {
+            return kept.add_note(REPLACED).map(|()| false);
+        }
+        let without_copy = u64::from(last.is_none());
         if last_copy::guard("a quarantined state", Evidence::Compared { without_copy }).is_err() {
             return Ok(false);
         }

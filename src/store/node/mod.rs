@@ -13,6 +13,7 @@ mod contents;
 mod disk;
 mod fence;
 mod gate;
+mod history;
 mod loss;
 mod queue;
 mod start;
@@ -37,6 +38,7 @@ use tokio::sync::oneshot;
 
 pub use burst::Burst;
 pub use consensus::{Consensus, LogTask, TaskDone};
+pub use history::quarantine_other_history;
 pub use loss::set_state_aside;
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};

@@ -17,9 +17,9 @@ use super::gate::Gate;
 use super::queue::{Queue, Work};
 use super::watermark::{Marks, Watermark};
 use super::writer::LogThread;
-use super::{EventSink, Node, NodeEvents, Role, Shared, loss};
+use super::{EventSink, Node, NodeEvents, Role, Shared, history, loss};
 use crate::limits;
-use crate::oplog::{LogError, LogOptions, LogWriter, RecoveryReport};
+use crate::oplog::{LogError, LogOptions, LogReader, LogWriter, RecoveryReport};
 use crate::projection::{Applied, OpenOutcome, Opened, Options, Projection, ProjectionError, snapshot};
 use crate::test_limits::scaled;
 
@@ -310,7 +310,28 @@ fn lost_records(log: &LogWriter, applied: Applied) -> Option<(u64, u64)> {
     })
 }
 
-/// Opens the state; rebuilds it when it is damaged or is ahead of the log. Only what is durable in the log is ever
+/// Quarantines the state and the snapshots that are of another history than the log. Gives the state as it was, or a rebuilt one.
+fn without_other_history(
+    opened: Result<Opened, ProjectionError>,
+    (data, state): (&Path, &Options),
+    log: &LogReader,
+) -> Result<Result<Opened, ProjectionError>, StartError> {
+    let mut foreign = history::foreign_snapshots(data, log);
+    let own = match opened {
+        Ok(opened) => {
+            let chain = opened.projection.stored_chain().map_err(StartError::State)?;
+            let is_foreign = history::contradicts(log, opened.applied, chain);
+            foreign.extend(is_foreign.then(|| (opened.applied, data.join("state"))));
+            (!is_foreign).then_some(Ok(opened))
+        }
+        failed => Some(failed),
+    };
+    history::quarantine_other_history(data, &foreign)
+        .map_err(|error| StartError::Replay(format!("cannot quarantine the state: {error}")))?;
+    Ok(own.unwrap_or_else(|| Projection::rebuild(state, "the state is of another history than the log")))
+}
+
+/// Opens the state; rebuilds it when it is damaged, of another history, or ahead of the log. Only what is durable in the log is ever
 /// applied, so a state that is ahead proves that the disk lost records: it is quarantined, after `marks` have recorded the loss.
 fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Result<Opened, StartError> {
     let on_fatal = options.on_fatal.clone();
@@ -323,15 +344,15 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
         Projection::open
     };
     let needs_mending = || options.alone && (last == 0 || newest_snapshot(&options.data) > last);
-    let opened = match open(&state) {
+    let opened = match without_other_history(open(&state), (&options.data, &state), &log.reader())? {
         Ok(opened) if opened.applied.index > last && !needs_mending() => {
-            let ahead = opened.applied;
+            let (ahead, chain) = (opened.applied, opened.projection.stored_chain().map_err(StartError::State)?);
             drop(opened);
             (marks.durable, marks.applied) = (marks.durable.max(ahead), marks.applied.max(ahead));
             let stored =
                 if options.events.keeps_watermark() { marks.store(&options.data.join("pair")) } else { Ok(()) };
             stored
-                .and_then(|()| loss::quarantine_state(&options.data, ahead, last))
+                .and_then(|()| loss::quarantine_state(&options.data, (ahead, chain), last))
                 .map_err(|error| StartError::Replay(format!("cannot quarantine the state: {error}")))?;
             let reason = format!("the state is at index {}, beyond the log's end {last}", ahead.index);
             Projection::rebuild(&state, &reason).map_err(StartError::State)?
@@ -358,6 +379,7 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
             opened.applied.index
         )));
     }
+    opened.projection.bind_log(log.reader());
     Ok(opened)
 }
 

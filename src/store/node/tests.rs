@@ -189,3 +189,82 @@ fn a_trimmed_log_starts_again_and_its_state_is_rebuilt_from_a_snapshot() {
     assert!(node.log().last_position().index > end);
     node.stop(PATIENCE);
 }
+
+/// Runs a node for one epoch with these notes, takes a snapshot, and stops it.
+fn run(dir: &std::path::Path, epoch: u64, notes: &[&str]) -> super::StartReport {
+    let (node, report) = alone(dir, epoch);
+    let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+    for text in notes {
+        let note = NoteCertificate { before: format!("\"{text}\""), after: String::new() };
+        let envelope = Envelope { actor: Some(Actor::operator()), command: Some(Command::NoteCertificate(note)) };
+        runtime.block_on(node.propose(&envelope)).unwrap().outcome.unwrap();
+    }
+    snapshot(&node, dir);
+    node.stop(PATIENCE);
+    report
+}
+
+/// Two histories of one epoch. The returned directory has the log of one, and the state and snapshot of the other.
+fn mixed(own: &[&str], other: &[&str]) -> TempDir {
+    let (dir, other_dir) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    run(dir.path(), 1, own);
+    run(other_dir.path(), 1, other);
+    for name in ["state", "snapshots"] {
+        std::fs::remove_dir_all(dir.path().join(name)).unwrap();
+        std::fs::rename(other_dir.path().join(name), dir.path().join(name)).unwrap();
+    }
+    dir
+}
+
+fn quarantined(dir: &TempDir) -> crate::last_copy::Unmerged {
+    let [kept] = crate::last_copy::unmerged(dir.path()).unwrap().try_into().unwrap();
+    kept
+}
+
+#[test]
+fn a_state_and_snapshot_of_another_history_are_quarantined() {
+    for is_state_deleted in [false, true] {
+        let dir = mixed(&["a", "b"], &["x"]);
+        if is_state_deleted {
+            std::fs::remove_dir_all(dir.path().join("state")).unwrap();
+        }
+        assert_eq!(run(dir.path(), 2, &[]).replayed, 3, "the whole log");
+        let (node, report) = alone(dir.path(), 3);
+        assert_eq!(report.replayed, 0, "its own state is accepted");
+        let kept = quarantined(&dir);
+        assert!(!node.release_if_recovered(&kept).unwrap());
+        assert_eq!(kept.dir.join("state").exists(), !is_state_deleted);
+        assert!(kept.dir.join(format!("{:020}", 2)).exists(), "the snapshot");
+        node.stop(PATIENCE);
+    }
+}
+
+#[test]
+fn a_longer_state_stays_in_quarantine_when_the_log_reaches_its_index_and_epoch() {
+    let dir = mixed(&["a"], &["x", "y"]);
+    std::fs::remove_dir_all(dir.path().join("snapshots")).unwrap();
+    // As on a copy of a data directory, which starts the epoch that the original has started.
+    let (node, _) = alone(dir.path(), 1);
+    assert!(node.has_applied(quarantined(&dir).last_record().unwrap()));
+    assert!(!node.release_if_recovered(&quarantined(&dir)).unwrap());
+    std::fs::remove_file(quarantined(&dir).dir.join("chain.txt")).unwrap();
+    assert!(!node.release_if_recovered(&quarantined(&dir)).unwrap(), "also when it cannot be compared any more");
+    node.stop(PATIENCE);
+}
+
+#[test]
+fn a_state_without_a_chain_hash_is_compared_by_its_epoch() {
+    use crate::projection::{Applied, Options, Projection};
+    for (epoch, is_own) in [(1, true), (5, false)] {
+        let dir = tempfile::tempdir().unwrap();
+        run(dir.path(), 1, &[]);
+        run(dir.path(), 2, &[]);
+        std::fs::remove_dir_all(dir.path().join("state")).unwrap();
+        let state = Projection::open(&Options::new(dir.path(), [7; 16], Arc::new(|_| {}))).unwrap().projection;
+        state.commit(Applied { epoch: epoch << 16 | 1, index: 1 }, &[]).unwrap();
+        state.close().unwrap();
+        let report = run(dir.path(), 3, &[]);
+        assert_eq!(report.state == crate::projection::OpenOutcome::Opened, is_own);
+        assert_eq!(crate::last_copy::unmerged(dir.path()).unwrap().is_empty(), is_own);
+    }
+}

@@ -2,11 +2,11 @@
 //! replay what the node has shown, and to notice that the log has lost its end.
 //!
 //! It is overwritten before each acknowledgement, without a sync. So it is exact after a crash of the process or a clean stop, and a lower
-//! bound after a power cut.
+//! bound after a power cut or after its disk was lost and mounted again.
 
 use std::fs::File;
 use std::io;
-use std::os::unix::fs::FileExt as _;
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
 use holdfast_base::ops::durable_file::{remove_durably, write_private};
@@ -37,12 +37,24 @@ pub(super) struct Marks {
     pub(super) applied: Applied,
     /// In Unix milliseconds; 0: not known.
     pub(super) contact_ms: u64,
-    /// A hash of the boot ID while the marks are exact, or [`CLOSED`]; otherwise 0.
+    /// A hash of the boot ID and the mount while the marks are exact, or [`CLOSED`]; otherwise 0.
     boot: u64,
 }
 
-fn this_boot() -> u64 {
-    crc32c::crc32c(boot_id().as_bytes()).into()
+/// Changes whenever the page cache of this directory's file system may have been lost.
+fn this_boot(dir: Option<&Path>) -> u64 {
+    let mount = dir.and_then(mount_number).map(|number| number.to_string()).unwrap_or_default();
+    crc32c::crc32c((boot_id() + &mount).as_bytes()).into()
+}
+
+/// ext4 and XFS get a new directory in sysfs each time they are mounted. Unlike a mount ID, its inode is the same in all namespaces.
+fn mount_number(dir: &Path) -> Option<u64> {
+    let device = dir.ancestors().find_map(|dir| dir.metadata().ok())?.dev();
+    let link = format!("/sys/dev/block/{}:{}", rustix::fs::major(device), rustix::fs::minor(device));
+    let name = std::fs::read_link(link).ok()?.file_name()?.to_owned();
+    let entry =
+        ["/sys/fs/ext4", "/sys/fs/xfs"].into_iter().find_map(|kind| Path::new(kind).join(&name).metadata().ok());
+    entry.map(|entry| entry.ino())
 }
 
 impl Marks {
@@ -52,8 +64,8 @@ impl Marks {
     }
 
     /// Whether nothing after `applied` was ever shown.
-    pub(super) fn is_exact(&self) -> bool {
-        self.boot != 0 && [CLOSED, this_boot()].contains(&self.boot)
+    fn is_exact(&self, boot: u64) -> bool {
+        self.boot != 0 && [CLOSED, boot].contains(&self.boot)
     }
 
     fn decode(bytes: &[u8]) -> Option<Self> {
@@ -95,7 +107,8 @@ impl Watermark {
     pub(super) fn open(pair_dir: Option<&Path>, mut marks: Marks, end: Applied) -> Self {
         let lost_end = Some(marks.durable).filter(|durable| *durable > end);
         marks.durable = marks.durable.max(end);
-        let (shown, boot) = (if marks.is_exact() { marks.applied } else { marks.durable }, this_boot());
+        let boot = this_boot(pair_dir);
+        let shown = if marks.is_exact(boot) { marks.applied } else { marks.durable };
         marks.boot = if marks.applied >= shown { boot } else { 0 };
         let open = pair_dir.and_then(|dir| {
             // In place, so that it works on a full disk.
@@ -173,7 +186,7 @@ mod tests {
         assert_eq!(std::fs::read(path(dir.path())).unwrap()[..17], [1, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 3]);
         assert_eq!((start(at(9)).shown, start(at(9)).lost_end), (at(7), None));
 
-        Marks { boot: this_boot() ^ 1, ..Marks::read(dir.path()) }.store(dir.path()).unwrap();
+        Marks { boot: this_boot(Some(dir.path())) ^ 1, ..Marks::read(dir.path()) }.store(dir.path()).unwrap();
         start(at(9)).close();
         assert_eq!(start(at(9)).shown, at(9), "after a power cut any record may have been shown");
 

@@ -6,6 +6,8 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 
+use holdfast_base::ops::page_cache::sync_and_forget;
+
 use super::check::check_segment;
 use super::damage::Gap;
 use super::disk::{Disk, is_no_room, sync_dir, write_zeros};
@@ -315,6 +317,10 @@ pub(super) struct Recovered {
 pub(super) fn recover(options: &LogOptions, known: u64, disk: &dyn Disk) -> Result<Recovered, LogError> {
     super::truncate::resume(&options.dir, disk)?;
     let listing = list(&options.dir)?;
+    if let Some(SegmentName { path, .. }) = listing.segments.last() {
+        // Only records that the disk has may count.
+        File::open(path).and_then(|file| sync_and_forget(&file)).map_err(|e| LogError::io("fdatasync", path, e))?;
+    }
     // Everything is checked before anything is changed.
     let mut loaded = load(&listing.segments, Some(options.cluster), known)?;
     let damage = std::mem::take(&mut loaded.damage);
@@ -353,7 +359,6 @@ fn reopen(meta: SegmentMeta, scan: Scan, report: &mut RecoveryReport) -> Result<
     };
     let cut_end = (scan.frames_end + cut_bytes).min(meta.file_bytes);
     write_zeros(&file, scan.frames_end, cut_end).map_err(|e| LogError::io("cut torn tail of", path, e))?;
-    // Always: a killed process may have left frames in the page cache only, and from here on they count as durable.
     file.sync_all().map_err(|e| LogError::io("fsync", path, e))?;
     Ok(Active {
         file,

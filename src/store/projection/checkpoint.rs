@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use holdfast_core::entry::Digest;
 use holdfast_core::keys::Key;
 use holdfast_core::records::FORMAT_LEAST;
 use holdfast_core::rows::Value;
@@ -20,6 +21,7 @@ use super::sled_store::panic_text;
 use super::store::Batch;
 use super::unit::{self, Packer, RawRow, Rows, UnitKey};
 use crate::limits;
+use crate::oplog::LogReader;
 
 /// What a checkpoint did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -81,7 +83,20 @@ impl Projection {
     /// # Errors
     /// [`ProjectionError`] when the store fails.
     pub fn stored_format(&self) -> Result<u32, ProjectionError> {
-        self.shared.stored_format()
+        self.shared.stored_meta().map(|meta| meta.format)
+    }
+
+    /// The log's chain hash at the last checkpoint. `None`: it was written by version 0.3 or earlier, or without the log.
+    ///
+    /// # Errors
+    /// [`ProjectionError`] when the store fails.
+    pub fn stored_chain(&self) -> Result<Option<Digest>, ProjectionError> {
+        self.shared.stored_meta().map(|meta| meta.chain.try_into().ok())
+    }
+
+    /// From now on each checkpoint stores this log's chain hash.
+    pub(crate) fn bind_log(&self, log: LogReader) {
+        self.shared.log.get_or_init(|| log);
     }
 
     /// Waits for the checkpoint that may be running, and lets none start while the returned guard lives.
@@ -182,8 +197,10 @@ impl Shared {
         let Some(frozen) = self.freeze() else { return Ok(self.last_checkpoint.lock().0.clone()) };
         let mut plan = self.plan(&frozen)?;
         let meta = self.identity.meta(frozen.applied, frozen.hash());
-        let format = self.stored_format()?.max(frozen.rows.format()).max(meta.format);
-        plan.batch.insert(META_KEY.to_vec(), Some(Meta { format, ..meta }.to_bytes()));
+        let format = self.stored_meta()?.format.max(frozen.rows.format()).max(meta.format);
+        let position = self.log.get().and_then(|log| log.position_at(frozen.applied.index).ok());
+        let chain = position.map(|position| position.chain.to_vec()).unwrap_or_default();
+        plan.batch.insert(META_KEY.to_vec(), Some(Meta { format, chain, ..meta }.to_bytes()));
         let bytes = plan.batch.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Vec::len)).sum::<usize>();
         let touched = plan.units.iter().map(|unit| unit.key).collect::<HashSet<_>>();
         let cached = self.cache.begin(Arc::new(touched));
@@ -212,10 +229,9 @@ impl Shared {
         Ok(report)
     }
 
-    /// The format that what is stored asks for.
-    fn stored_format(&self) -> Result<u32, ProjectionError> {
+    fn stored_meta(&self) -> Result<Meta, ProjectionError> {
         let stored = self.store.get(META_KEY)?.unwrap_or_default();
-        Meta::from_bytes(&stored, std::path::Path::new("state"), self.identity.cluster).map(|meta| meta.format)
+        Meta::from_bytes(&stored, std::path::Path::new("state"), self.identity.cluster)
     }
 
     fn plan(&self, frozen: &Overlay) -> Result<Plan, ProjectionError> {
@@ -336,6 +352,7 @@ impl super::open::Identity {
             epoch: applied.epoch,
             state_hash: hash.to_bytes().to_vec(),
             boot_id: self.boot_id.clone(),
+            chain: Vec::new(),
         }
     }
 }

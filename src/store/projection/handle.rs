@@ -89,6 +89,8 @@ pub(crate) struct Shared {
     pub durable_index: AtomicU64,
     pub last_checkpoint: Mutex<(CheckpointReport, Instant)>,
     pub(crate) identity: super::open::Identity,
+    /// The log that is being applied, for the chain hash of each checkpoint.
+    pub(crate) log: OnceLock<crate::oplog::LogReader>,
     failed: OnceLock<String>,
     fatal: FatalHook,
 }
@@ -109,6 +111,7 @@ impl Shared {
             durable_index: AtomicU64::new(applied.index),
             last_checkpoint: Mutex::new((CheckpointReport { applied, ..CheckpointReport::default() }, Instant::now())),
             identity: owner.identity,
+            log: OnceLock::new(),
             failed: OnceLock::new(),
             fatal: owner.fatal,
         }

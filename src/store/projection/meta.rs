@@ -34,6 +34,9 @@ pub(crate) struct Meta {
     /// The machine's boot id at the time of writing.
     #[prost(string, tag = "6")]
     pub(crate) boot_id: String,
+    /// The log's chain hash after that entry; empty if it is not known. Version 0.3 drops it whenever it writes this row, so it is never stale.
+    #[prost(bytes = "vec", tag = "7")]
+    pub(crate) chain: Vec<u8>,
 }
 
 impl Row for Meta {

@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use holdfast_base::ops::startup::{self, Step};
 use holdfast_core::view::{Direction, StateHash};
 
+use super::clean_stop::Shutdown;
 use super::error::ProjectionError;
 use super::handle::{Applied, Projection, Shared};
 use super::meta::{META_KEY, Meta, boot_id};
@@ -96,9 +97,9 @@ impl Options {
 pub enum OpenOutcome {
     /// There was none: it is empty.
     Created,
-    /// It was there and is trusted: it was closed cleanly, or the machine has run on since it was written.
+    /// It was there and is trusted: it was closed cleanly, or its last sync succeeded and the machine has run on since.
     Opened,
-    /// The machine went down while it was open; every row was read and the hash is right.
+    /// The machine went down while it was open, or a checkpoint did not finish; every row was read and the hash is right.
     Checked,
     /// It was rebuilt.
     Rebuilt {
@@ -124,7 +125,7 @@ pub struct Opened {
 }
 
 impl Projection {
-    /// Opens the stored state, or creates an empty one. If the machine went down while the state was open, it reads
+    /// Opens the stored state, or creates an empty one. If the machine went down while the state was open, or a checkpoint did not finish, it reads
     /// all of it first and compares the hash: a power cut may have left what sled does not notice, and rows that are
     /// wrong would spread to everything computed from them.
     ///
@@ -139,8 +140,8 @@ impl Projection {
             let what = "its files are there, but not the row that says what they hold".to_owned();
             return Err(ProjectionError::Damaged { path: options.state.clone(), what });
         }
-        let was_closed = store.was_closed;
-        Self::check_and_start(Box::new(Rewritable::new(store)), options, was_closed)
+        let shutdown = store.shutdown;
+        Self::check_and_start(Box::new(Rewritable::new(store)), options, shutdown)
     }
 
     /// Moves the state aside (to `state.damaged-<unix ms>`; an older one goes) and starts from the newest good snapshot, or
@@ -216,12 +217,16 @@ impl Projection {
 
     /// Opens the state on any store.
     pub(crate) fn open_on(store: Box<dyn Store>, options: &Options) -> Result<Opened, ProjectionError> {
-        Self::check_and_start(store, options, false)
+        Self::check_and_start(store, options, Shutdown::Synced)
     }
 
-    fn check_and_start(store: Box<dyn Store>, options: &Options, was_closed: bool) -> Result<Opened, ProjectionError> {
-        let (applied, hash, outcome) =
-            check(&*store, options, was_closed).map_err(|e| e.into_damage(&options.state))?;
+    fn check_and_start(
+        store: Box<dyn Store>,
+        options: &Options,
+        shutdown: Shutdown,
+    ) -> Result<Opened, ProjectionError> {
+        let (applied, hash, outcome) = check(&*store, options, shutdown).map_err(|e| e.into_damage(&options.state))?;
+        store.rewritable().map_or(Ok(()), Rewritable::trust)?;
         let owner = Owner { identity: options.identity.clone(), sizes: options.sizes, fatal: options.fatal.clone() };
         let projection = Self::start(Shared::new(store, (applied, hash), owner))?;
         Ok(Opened { projection, applied, state_hash: hash, outcome })
@@ -231,7 +236,7 @@ impl Projection {
 fn check(
     store: &dyn Store,
     options: &Options,
-    was_closed: bool,
+    shutdown: Shutdown,
 ) -> Result<(Applied, StateHash, OpenOutcome), ProjectionError> {
     let Some(bytes) = store.get(META_KEY)? else {
         if !store.scan((Bound::Unbounded, Bound::Unbounded), Direction::Up, 1)?.is_empty() {
@@ -244,21 +249,22 @@ fn check(
     let meta = Meta::from_bytes(&bytes, &options.state, options.identity.cluster)?;
     let applied = Applied { index: meta.applied_index, epoch: meta.epoch };
     let hash = meta.hash().unwrap_or_default();
-    if !meta.boot_id.is_empty() && meta.boot_id == options.identity.boot_id {
-        return Ok((applied, hash, OpenOutcome::Opened));
-    }
-    if !was_closed {
+    let is_same_boot = !meta.boot_id.is_empty() && meta.boot_id == options.identity.boot_id;
+    let is_trusted = shutdown == Shutdown::Closed || shutdown == Shutdown::Synced && is_same_boot;
+    if !is_trusted {
         verify(store, options, applied.index, hash)?;
     }
-    // So that a start after a crash within this boot verifies nothing.
-    write_meta(store, &Meta { boot_id: options.identity.boot_id.clone(), ..meta })?;
-    Ok((applied, hash, if was_closed { OpenOutcome::Opened } else { OpenOutcome::Checked }))
+    if !is_same_boot {
+        // So that a start after a crash within this boot verifies nothing.
+        write_meta(store, &Meta { boot_id: options.identity.boot_id.clone(), ..meta })?;
+    }
+    Ok((applied, hash, if is_trusted { OpenOutcome::Opened } else { OpenOutcome::Checked }))
 }
 
 /// Compares all rows with the recorded hash.
 fn verify(store: &dyn Store, options: &Options, index: u64, hash: StateHash) -> Result<(), ProjectionError> {
     tracing::info!(
-        "the machine restarted without a clean stop, or the files were copied or changed since: verifying the whole state"
+        "the machine restarted without a clean stop, a checkpoint did not finish, or the files were copied or changed since: verifying the whole state"
     );
     let (mut found, mut rows, expected) = (StateHash::default(), 0_u64, estimate_rows(options, index));
     scan::walk(store, |key, bytes| {

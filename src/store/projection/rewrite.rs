@@ -51,6 +51,11 @@ impl Rewritable {
         this
     }
 
+    /// See [`SledStore::trust`].
+    pub(super) fn trust(&self) -> Result<()> {
+        self.live.read().trust()
+    }
+
     fn remove_spare(&self) -> Result<()> {
         drop(self.take_copy());
         if !self.spare.exists() {
@@ -105,6 +110,7 @@ impl Rewritable {
         if recorded != Some(hash) || copy.get(META_KEY)? != meta {
             return Err(failure("the copy does not have the recorded hash"));
         }
+        copy.trust()?;
         super::clean_stop::sync_files(&self.spare).map_err(|e| ProjectionError::io("sync", &self.spare, &e))?;
         sync_dir(&self.spare)?;
         proceed()?;

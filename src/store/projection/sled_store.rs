@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use holdfast_core::view::Direction;
 use parking_lot::{Mutex, RwLock};
 
+use super::clean_stop::Shutdown;
 use super::error::ProjectionError;
 use super::garbage::Collector;
 use super::redo::{self, Control};
@@ -37,10 +38,12 @@ pub(crate) struct SledStore {
     /// Held by a step for writing, and by a scan for reading.
     steps: RwLock<()>,
     makes_groups: AtomicBool,
-    /// Whether the marker of a clean stop is on disk.
+    /// Whether a marker of `clean_stop` may be on disk.
     is_marked: AtomicBool,
-    /// Whether it was closed cleanly before this open.
-    pub(super) was_closed: bool,
+    /// Whether it has passed the checks of opening. Only then is a sync recorded.
+    is_trusted: AtomicBool,
+    /// How it was left before this open.
+    pub(super) shutdown: Shutdown,
     /// While it is filled from a snapshot, batches need not be atomic: nothing reads it, and without a meta row it is never used.
     pub(super) is_loading: bool,
 }
@@ -71,7 +74,10 @@ impl SledStore {
         check_never_failed(path)?;
         let existed = check_files(path)?;
         remove_unfinished_snapshots(path)?;
-        let was_closed = clean_stop::take(path)?;
+        let shutdown = clean_stop::take(path)?;
+        if shutdown == Shutdown::Unsynced {
+            clean_stop::bypass_cache(path)?;
+        }
         let config = sled::Config::new()
             .path(path)
             .cache_capacity(limits::STATE_STORE_CAPACITY_BYTES)
@@ -95,7 +101,8 @@ impl SledStore {
             steps: RwLock::default(),
             makes_groups: AtomicBool::new(false),
             is_marked: AtomicBool::new(false),
-            was_closed,
+            is_trusted: AtomicBool::new(false),
+            shutdown,
             is_loading: false,
         };
         store.complete().map_err(|e| e.into_damage(path))?;
@@ -170,6 +177,23 @@ impl SledStore {
     /// sled's flush only hands the pages to the kernel; fsync is per inode, so any handle will do.
     fn sync_file(&self) -> Result<(), ProjectionError> {
         self.file.sync_data().map_err(|e| ProjectionError::io("sync", &self.path.join("db"), &e))
+    }
+
+    /// Syncs what opening has written, and records this and every later sync.
+    pub(super) fn trust(&self) -> Result<(), ProjectionError> {
+        self.sync_file()?;
+        self.is_trusted.store(true, Ordering::Relaxed);
+        self.mark_synced();
+        Ok(())
+    }
+
+    fn mark_synced(&self) {
+        if self.is_trusted.load(Ordering::Relaxed)
+            && !self.is_marked.swap(true, Ordering::Relaxed)
+            && let Err(error) = clean_stop::mark_synced(&self.path)
+        {
+            tracing::debug!(%error, "cannot record the sync: the state will be verified after a crash");
+        }
     }
 
     /// Whether there was a database before this open: then it is not empty, or it was damaged.
@@ -291,7 +315,7 @@ impl Store for SledStore {
         let db = self.db()?;
         fenced("flush", || db.flush())?;
         self.sync_file()?;
-        redo::remove(&self.path)
+        redo::remove(&self.path).map(|()| self.mark_synced())
     }
 
     fn bytes_on_disk(&self) -> Result<u64, ProjectionError> {

@@ -307,6 +307,9 @@ fn usable(opened: std::result::Result<Projection, ProjectionError>) -> Result<Op
 /// False if the log has another record where the state ends.
 fn continues(log: &Path, state: &Projection) -> bool {
     let at = state.applied();
+    if let (Ok(Some(own)), Ok(Some(in_log))) = (state.stored_chain(), oplog::chain_hash_after(log, at.index)) {
+        return own == in_log;
+    }
     records(log, at.index).next().is_none_or(|entry| entry.index != at.index || entry.epoch == at.epoch)
 }
 

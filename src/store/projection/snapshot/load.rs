@@ -38,7 +38,8 @@ pub(crate) fn load(store: &dyn Store, dir: &Path, options: &Options) -> Result<(
     })?;
     store.sync()?;
     let meta = identity.meta(Applied { index: manifest.index, epoch: manifest.epoch }, hash);
-    write_meta(store, &Meta { format: meta.format.max(manifest.format), ..meta })
+    let chain = HEXLOWER.decode(manifest.chain.as_bytes()).unwrap_or_default();
+    write_meta(store, &Meta { format: meta.format.max(manifest.format), chain, ..meta })
 }
 
 /// Returns the hash of the stored rows.

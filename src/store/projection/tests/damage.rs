@@ -207,6 +207,18 @@ fn only_a_state_that_is_unchanged_since_a_clean_stop_skips_the_check() {
 }
 
 #[test]
+fn a_state_whose_last_batch_was_not_synced_is_checked_in_the_same_boot() {
+    let dir = tempfile::tempdir().unwrap();
+    sound(dir.path());
+    let key = Key::ChannelHead(ChannelId(1)).encode().to_vec();
+    open(dir.path()).shared.store.apply([(key, None)].into()).unwrap();
+    for _ in 0..2 {
+        let error = Projection::open(&options(dir.path())).err().expect("it must be checked");
+        assert!(error.to_string().contains("hash of its rows"), "{error}");
+    }
+}
+
+#[test]
 fn a_wrong_row_that_a_snapshot_finds_has_the_state_rebuilt() {
     let dir = tempfile::tempdir().unwrap();
     sound(dir.path());
