@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use holdfast_base::ops::durable_file::{remove_durably, write_private};
+use holdfast_base::ops::durable_file::{remove_durably, sync_dir, write_private};
 use parking_lot::Mutex;
 use prost::Message as _;
 
@@ -64,6 +64,8 @@ impl VoteFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             read => read?,
         };
+        // The last process may have ended between the rename and its sync.
+        sync_dir(pair_dir)?;
         let checked = bytes.split_last_chunk().filter(|(body, sum)| crc32c::crc32c(body) == u32::from_le_bytes(**sum));
         let problem = match checked.and_then(|(body, _)| Ballot::decode(body).ok()) {
             Some(ballot) if ballot.format == FORMAT => {

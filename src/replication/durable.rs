@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_base::ops::durable_file::{create_private_dir, write_private};
+use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
 use holdfast_core::failover::{Durable, Unreadable, WitnessDurable};
 
 use crate::limits;
@@ -65,7 +65,8 @@ impl DurableFile {
 
     fn read(&self) -> std::io::Result<Option<Vec<u8>>> {
         match std::fs::read(&self.path) {
-            Ok(bytes) => Ok(Some(bytes)),
+            // The last process may have ended between the rename and its sync.
+            Ok(bytes) => self.path.parent().map_or(Ok(()), sync_dir).map(|()| Some(bytes)),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),
         }

@@ -2,9 +2,8 @@
 //! last part is answered; the parts of unfinished ones follow in the background.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Seek as _, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs::{self, File};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -12,7 +11,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_base::blobs::{BlobHash, UPLOAD_ABOUT, UPLOAD_PART};
-use holdfast_base::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
+use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, write_private};
+use holdfast_base::ops::growing_file::{self, GrowingFile};
 use holdfast_core::failover::Member;
 
 use super::bootstrap::blocking;
@@ -103,7 +103,7 @@ fn read(folder: &Path) -> io::Result<Uploads> {
 fn read_one(folder: &Path, name: &str) -> Option<SharedUpload> {
     let path = folder.join(name);
     let about = fs::read(path.with_extension(UPLOAD_ABOUT)).ok()?;
-    let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok().map(|part| part.len());
+    let part = growing_file::synced_bytes(&path.with_extension(UPLOAD_PART)).ok();
     Some(SharedUpload { name: name.to_owned(), about: about.into(), part })
 }
 
@@ -219,7 +219,7 @@ pub(super) async fn take(context: &Context, link: &mut Link, upload: SharedUploa
         match link.receiver().receive().await? {
             BlobMessage::Part { offset: at, bytes, last } if at == offset => {
                 offset += bytes.len() as u64;
-                file = blocking(context, move || file.write_all(&bytes).map(|()| file)).await.map_err(LinkError::Io)?;
+                file = blocking(context, move || file.append(&bytes).map(|()| file)).await.map_err(LinkError::Io)?;
                 if last {
                     break;
                 }
@@ -227,7 +227,7 @@ pub(super) async fn take(context: &Context, link: &mut Link, upload: SharedUploa
             _ => return Err(LinkError::Closed),
         }
     }
-    blocking(context, move || file.sync_data()).await.map_err(LinkError::Io)?;
+    blocking(context, move || file.sync()).await.map_err(LinkError::Io)?;
     note_change(context, &name);
     link.sender().send(&BlobMessage::UploadAt { offset }).await
 }
@@ -237,10 +237,10 @@ fn note_change(context: &Context, name: &str) {
 }
 
 /// Notes what is said of an upload, and opens the part of which so many bytes have come, where it ends here. `None`: there is none.
-fn open(about: &Path, part: &Path, (text, bytes): (&Bytes, Option<u64>)) -> io::Result<Option<(File, u64)>> {
+fn open(about: &Path, part: &Path, (text, bytes): (&Bytes, Option<u64>)) -> io::Result<Option<(GrowingFile, u64)>> {
     if text.is_empty() {
+        growing_file::remove(part)?;
         remove_durably(about)?;
-        remove_durably(part)?;
         return Ok(None);
     }
     if let Some(folder) = about.parent() {
@@ -249,13 +249,11 @@ fn open(about: &Path, part: &Path, (text, bytes): (&Bytes, Option<u64>)) -> io::
     write_private(about, text)?;
     let Some(bytes) = bytes else {
         remove_durably(part)?;
+        growing_file::remove(part)?;
         return Ok(None);
     };
-    let mut file = OpenOptions::new().write(true).create(true).truncate(false).mode(FILE_MODE).open(part)?;
-    let offset = file.metadata()?.len().min(bytes);
-    file.set_len(offset)?;
-    file.seek(io::SeekFrom::Start(offset))?;
-    Ok(Some((file, offset)))
+    let offset = growing_file::synced_bytes(part).unwrap_or(0).min(bytes);
+    Ok(Some((GrowingFile::open(part, offset)?, offset)))
 }
 
 #[cfg(test)]
@@ -269,7 +267,9 @@ mod tests {
         let text = Bytes::from_static(b"{}");
         let (mut file, offset) = open(&about, &part, (&text, Some(5))).unwrap().unwrap();
         assert_eq!(offset, 0);
-        file.write_all(b"12345").unwrap();
+        file.append(b"12345").unwrap();
+        assert_eq!(read(folder.path()).unwrap()["abc234"].part, Some(0), "only synced bytes are passed on");
+        file.sync().unwrap();
         let found = read(folder.path()).unwrap();
         assert_eq!((&found["abc234"].about, found["abc234"].part), (&text, Some(5)));
         // What the active has lost with a power cut goes here, too.

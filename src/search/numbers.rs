@@ -52,6 +52,7 @@ impl Numbers {
     pub(super) fn open(path: &Path) -> io::Result<Self> {
         let mut known = Known::default();
         let file = if path.exists() {
+            holdfast_base::ops::page_cache::sync_and_forget(&File::open(path)?)?;
             let bytes = std::fs::read(path)?;
             for (number, found) in bytes.as_chunks::<RECORD_BYTES>().0.iter().enumerate() {
                 let id = found.first_chunk().map_or(0, |id| u64::from_le_bytes(*id));

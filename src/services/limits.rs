@@ -87,6 +87,8 @@ pub const UPLOADS_PER_USER_MAX: usize = 100;
 pub const UPLOAD_PIECES_MAX: usize = 4;
 /// How long a piece of an upload is gathered before what there is of it is written, in milliseconds: a break loses no more.
 pub const UPLOAD_GATHER_MS: u64 = 20;
+/// How often a long part of an upload is synced, in milliseconds: a crash loses no more of it, and only synced bytes go to a standby.
+pub const UPLOAD_SYNC_MS: u64 = 1_000;
 /// Uploads whose hash goes on in memory (2 KiB each); others are read again at their end.
 pub const UPLOAD_HASHERS_MAX: usize = 1_000;
 /// After so many hours without a byte an upload is forgotten: a weekend, and the day after.

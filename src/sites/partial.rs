@@ -1,5 +1,5 @@
-//! A file that is being assembled from parts, which may arrive in any order. A map beside it has one byte per part. Neither is synced:
-//! the hash decides in the end.
+//! A file that is being assembled from parts, which may arrive in any order. A map beside it has one byte per part. Neither is synced
+//! meanwhile: in the end the hash of what is on the disk decides.
 
 use std::fs::{self, File};
 use std::io;
@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use holdfast_base::blobs::BlobHash;
 use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::page_cache::sync_and_forget;
 use holdfast_core::sites::packet::FileRequest;
 
 use crate::envelope::Part;
@@ -61,7 +62,11 @@ impl PartialFile {
         map.write_all_at(&[1], number)?;
         present = self.present();
         let is_whole = present.len() as u64 > self.last_part() && !present.contains(&0);
-        is_whole.then(|| Ok(BlobHash(blake3::Hasher::new().update_reader(&file)?.finalize().into()))).transpose()
+        if !is_whole {
+            return Ok(None);
+        }
+        sync_and_forget(&file)?;
+        Ok(Some(BlobHash(blake3::Hasher::new().update_reader(&file)?.finalize().into())))
     }
 }
 

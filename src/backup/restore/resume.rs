@@ -8,6 +8,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use holdfast_base::blobs::BlobHash;
+use holdfast_base::ops::page_cache;
 
 use super::error::RestoreError;
 use super::fetch::WantedBlob;
@@ -58,6 +59,8 @@ fn retain(dir: &Path, is_wanted: &dyn Fn(&Path) -> bool) -> io::Result<bool> {
 /// Whether the file at `path` exists and has this BLAKE3, in hex. One that has not is removed.
 pub(super) fn reuse(path: &Path, blake3: Option<&str>) -> Result<bool, RestoreError> {
     let Ok(file) = File::open(path) else { return Ok(false) };
+    // Pages whose write failed are in memory only. Those that are not written yet stay, and the restore's last sync covers them.
+    page_cache::forget(&file);
     if blake3::Hasher::new().update_reader(file).is_ok_and(|read| Some(read.finalize().to_hex().as_str()) == blake3) {
         return Ok(true);
     }

@@ -24,6 +24,8 @@ const LOCK_DIR: &str = "run";
 /// A directory under construction, locked. Dropped without [`Staging::place`] or [`Staging::keep`], it is removed.
 pub(crate) struct Staging {
     dir: PathBuf,
+    /// Open from the start, so that its sync reports every write that has failed since.
+    folder: fs::File,
     destination: PathBuf,
     /// Released before anything is removed or placed.
     lock: Option<DataLock>,
@@ -166,7 +168,8 @@ impl Staging {
         let text = b"A restore is being built here. If none runs, this directory can be removed.\n";
         write_private(&dir.join(MARKER), text).map_err(io("write into"))?;
         let lock = DataLock::acquire(&dir).map_err(busy)?;
-        Ok(Self { dir, destination, lock: Some(lock), is_kept: false })
+        let folder = fs::File::open(&dir).map_err(io("open"))?;
+        Ok(Self { dir, folder, destination, lock: Some(lock), is_kept: false })
     }
 
     /// Removes what an earlier restore to `destination` left unfinished, if there is anything and nobody works on it.
@@ -206,8 +209,7 @@ impl Staging {
     pub(super) fn place(mut self, force: bool, now_ms: u64) -> Result<Option<PathBuf>, RestoreError> {
         let io = |op| RestoreError::io(op, &self.dir);
         startup::finish(&self.dir);
-        let folder = fs::File::open(&self.dir).map_err(io("open"))?;
-        rustix::fs::syncfs(&folder).map_err(|e| io("sync")(e.into()))?;
+        rustix::fs::syncfs(&self.folder).map_err(|e| io("sync")(e.into()))?;
         check_destination(&self.destination, force)?;
         drop(self.lock.take());
         let aside = if first_entry(&self.destination).map_err(io("look at"))?.is_some() {

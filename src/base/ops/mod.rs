@@ -8,6 +8,7 @@ pub mod disk;
 pub mod encryption;
 
 pub mod durable_file;
+pub mod growing_file;
 pub mod limits;
 pub mod lockfile;
 pub mod logging;

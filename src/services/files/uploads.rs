@@ -2,17 +2,17 @@
 //! that whoever was interrupted goes on.
 
 use std::collections::{HashMap, HashSet};
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read as _, Seek as _, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs::{self, File};
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::UNIX_EPOCH;
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use data_encoding::BASE32_DNSSEC;
 use holdfast_base::blobs::{BlobHash, BlobStore, UPLOAD_ABOUT, UPLOAD_PART};
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::durable_file::{FILE_MODE, create_private_dir, remove_durably, write_private};
+use holdfast_base::ops::growing_file::{self, GrowingFile};
 use holdfast_base::ops::page_cache;
 use holdfast_core::ids::UserId;
 use holdfast_core::rows;
@@ -137,6 +137,10 @@ impl Uploads {
             if path.extension().is_some_and(|end| end == CLEANED) {
                 fs::remove_file(&path)?; // a copy that was not finished
             }
+            let is_record = path.extension().is_some_and(|end| end == growing_file::RECORD_EXTENSION);
+            if is_record && !path.with_extension("").try_exists()? {
+                fs::remove_file(&path)?; // left by a crash, or by version 0.3
+            }
         }
         let (known, busy, hashers) = (Mutex::new(read(folder)?), Mutex::default(), Mutex::default());
         Ok(Self { folder: folder.to_owned(), known, busy, hashers, contents: RwLock::default() })
@@ -192,9 +196,8 @@ impl Uploads {
             admit(&known.values().filter(|upload| !upload.sent).collect::<Vec<_>>())?;
             known.insert(upload.id.clone(), upload.clone());
         }
-        let part =
-            OpenOptions::new().write(true).create_new(true).mode(FILE_MODE).open(self.path(&upload.id, UPLOAD_PART));
-        part.and_then(|_| self.keep(&upload)).inspect_err(|_| drop(self.known.lock().remove(&upload.id)))?;
+        let part = growing_file::create(&self.path(&upload.id, UPLOAD_PART));
+        part.and_then(|()| self.keep(&upload)).inspect_err(|_| drop(self.known.lock().remove(&upload.id)))?;
         Ok(upload)
     }
 
@@ -263,18 +266,11 @@ impl Uploads {
         if upload.received != at || upload.file.is_some() {
             return Err(FileError::WrongPlace(upload.received));
         }
-        let mut file = OpenOptions::new()
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .mode(FILE_MODE)
-            .open(self.path(id, UPLOAD_PART))?;
         // A crash may have left more than was told, or nothing where the content had just got its place in the store.
-        file.set_len(at)?;
-        file.seek(io::SeekFrom::Start(at))?;
+        let file = GrowingFile::open(&self.path(id, UPLOAD_PART), at)?;
         let known = self.hashers.lock().remove(id).filter(|(bytes, _)| *bytes == at);
         let hasher = if at == 0 { Some(blake3::Hasher::new()) } else { known.map(|(_, hasher)| hasher) };
-        Ok(Writer { held, upload, file, passed_on: at, hasher, has_room: Box::new(|| true) })
+        Ok(Writer { held, upload, file, passed_on: at, synced_at: Instant::now(), hasher, has_room: Box::new(|| true) })
     }
 
     /// Gives the content its place in the store, and finds out what it is.
@@ -290,19 +286,22 @@ impl Uploads {
             return Ok(upload);
         }
         let part = self.path(&upload.id, UPLOAD_PART);
+        let mut content = part.clone();
         if strip && let Some(bytes) = strip_picture(&part, &upload.name)? {
+            content.set_extension(CLEANED);
             self.hashers.lock().remove(&upload.id);
             (upload.bytes, upload.received) = (bytes, bytes);
         }
         let known = self.hashers.lock().remove(&upload.id).filter(|(bytes, _)| *bytes == upload.bytes);
         let hasher = match known {
             Some((_, hasher)) => hasher,
-            None => hash_of(&part)?,
+            None => hash_of(&content)?,
         };
         let hash = BlobHash(*hasher.finalize().as_bytes());
         let media_type = String::new();
         let _contents = self.contents.read();
-        blobs.adopt_file(&part, &hash)?;
+        blobs.adopt_file(&content, &hash)?;
+        growing_file::remove(&part)?;
         let (bytes, name) = (upload.bytes, upload.name.clone());
         upload.file = Some(Complete { hash, bytes, name, media_type, width: 0, height: 0, placeholder: Vec::new() });
         self.keep(&upload)?;
@@ -330,7 +329,8 @@ impl Uploads {
     }
 
     fn forget(&self, id: &str) -> io::Result<()> {
-        remove_durably(&self.path(id, UPLOAD_PART))?;
+        growing_file::remove(&self.path(id, UPLOAD_PART))?;
+        remove_durably(&self.path(id, CLEANED))?;
         remove_durably(&self.path(id, UPLOAD_ABOUT))?;
         self.known.lock().remove(id);
         self.hashers.lock().remove(id);
@@ -387,14 +387,15 @@ fn read_one(path: &Path) -> io::Result<Option<Upload>> {
         record => record?,
     };
     let Ok(mut upload) = serde_json::from_slice::<Upload>(&record) else { return Ok(None) };
-    let part = fs::metadata(path.with_extension(UPLOAD_PART)).ok();
-    upload.received = if upload.file.is_some() { upload.bytes } else { part.as_ref().map_or(0, |it| it.len()) };
-    let grown = part.and_then(|it| it.modified().ok()).and_then(|at| at.duration_since(UNIX_EPOCH).ok());
+    let part = path.with_extension(UPLOAD_PART);
+    upload.received = if upload.file.is_some() { upload.bytes } else { growing_file::synced_bytes(&part).unwrap_or(0) };
+    let grown = fs::metadata(part).and_then(|it| it.modified()).ok().and_then(|at| at.duration_since(UNIX_EPOCH).ok());
     upload.changed_ms = upload.changed_ms.max(grown.map_or(0, |since| since.as_millis() as u64));
     Ok(Some(upload))
 }
 
-/// Takes out of a picture where and with which camera it was taken. Gives its new length; `None`: it is none, or cannot be read.
+/// Copies a picture to [`CLEANED`] without where and with which camera it was taken. Gives the copy's length; `None`: it is none, or cannot
+/// be read.
 fn strip_picture(part: &Path, name: &str) -> io::Result<Option<u64>> {
     let mut head = Vec::new();
     File::open(part)?.take(limits::MEDIA_HEAD_BYTES as u64).read_to_end(&mut head)?;
@@ -405,7 +406,7 @@ fn strip_picture(part: &Path, name: &str) -> io::Result<Option<u64>> {
     let file = to.into_inner().map_err(io::IntoInnerError::into_error)?;
     if matches!(cleaned, Ok(holdfast_media::Cleaned::Whole)) {
         fs::set_permissions(&beside, std::os::unix::fs::PermissionsExt::from_mode(FILE_MODE))?;
-        fs::rename(&beside, part)?;
+        file.sync_data()?;
         return Ok(Some(file.metadata()?.len()));
     }
     fs::remove_file(&beside)?;
@@ -444,7 +445,8 @@ pub(super) fn plain_name(typed: &str) -> String {
 pub(super) struct Writer {
     held: Held,
     upload: Upload,
-    file: File,
+    file: GrowingFile,
+    synced_at: Instant,
     /// So many bytes are on the disk or on their way there.
     passed_on: u64,
     /// None: what came before has to be read again at the end.
@@ -462,21 +464,25 @@ impl Writer {
         if !(self.has_room)() {
             return Err(FileError::DiskFull);
         }
-        self.file.write_all(piece)?;
+        self.file.append(piece)?;
         if let Some(hasher) = &mut self.hasher {
             hasher.update(piece);
         }
         self.upload.received += piece.len() as u64;
         // The disk works while more is coming, and not all at the end. What is not on it yet stays in memory, for the first reader.
         if self.upload.received - self.passed_on >= limits::PASSING_BYTES {
-            page_cache::forget_from(&self.file, std::mem::replace(&mut self.passed_on, self.upload.received));
+            page_cache::forget_from(self.file.file(), std::mem::replace(&mut self.passed_on, self.upload.received));
+        }
+        if self.synced_at.elapsed() >= Duration::from_millis(limits::UPLOAD_SYNC_MS) {
+            self.file.sync()?;
+            self.synced_at = Instant::now();
         }
         Ok(())
     }
 
     /// Makes what came durable.
     pub(super) fn finish(mut self) -> Result<Upload, FileError> {
-        self.file.sync_data()?;
+        self.file.sync()?;
         self.upload.changed_ms = now_ms();
         let uploads = &self.held.uploads;
         if let Some(hasher) = self.hasher.take() {

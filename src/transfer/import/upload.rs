@@ -1,13 +1,13 @@
 //! The uploaded archive in the data directory. It survives restarts, so an upload can be resumed. Blocks.
 
-use std::fs::{self, OpenOptions};
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use axum::http::StatusCode;
 use holdfast_api::ApiError;
 use holdfast_base::ops::disk::DiskState;
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, write_private};
+use holdfast_base::ops::growing_file::{self, GrowingFile};
 
 use super::content::one_line;
 use super::limits::{NAME_CHARS_MAX, UPLOAD_PART_BYTES_MAX};
@@ -68,7 +68,7 @@ impl Folder {
             id: format!("{:016x}", keys::derive(bytes, &[name.as_bytes(), fingerprint.as_bytes()])),
             name: one_line(&name, NAME_CHARS_MAX),
             bytes,
-            received: fs::metadata(self.archive()).ok()?.len(),
+            received: growing_file::synced_bytes(&self.archive()).ok()?,
             part_bytes_max: UPLOAD_PART_BYTES_MAX as u64,
         })
     }
@@ -102,8 +102,8 @@ impl Folder {
         if missing > free {
             return Err(no_space(missing, free));
         }
-        let mut file = OpenOptions::new().append(true).open(self.archive()).map_err(io_failure)?;
-        file.write_all(part).and_then(|()| file.sync_data()).map_err(io_failure)?;
+        let mut file = GrowingFile::open(&self.archive(), offset).map_err(io_failure)?;
+        file.append(part).and_then(|()| file.sync()).map_err(io_failure)?;
         self.find(id)
     }
 
@@ -112,6 +112,7 @@ impl Folder {
         let present = [self.archive(), self.0.join("upload.json"), self.0.join(IMPORTED)]
             .into_iter()
             .filter(|path| path.exists());
-        present.into_iter().try_for_each(|path| remove_durably(&path)).map_err(io_failure)
+        present.into_iter().try_for_each(|path| remove_durably(&path)).map_err(io_failure)?;
+        growing_file::remove(&self.archive()).map_err(io_failure)
     }
 }
