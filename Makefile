@@ -162,10 +162,11 @@ test-assistants: mcp $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants, help 
 	HOLDFAST_MCP_PYTHON=$(TARGET_PATH)/mcp/bin/python HOLDFAST_MCP_TYPESCRIPT=$(TARGET_PATH)/mcp-typescript \
 	  $(NODE_TEST) --test-concurrency=2 --test-timeout=1200000 tests/assistants/*.test.mjs
 
-test-procedures: network $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
+test-procedures: root network file-systems $(if $(HOLDFAST),,dev) ## Run a fixed sample of random administrative procedures under faults
 	printf -- '--only %s --seeds %s\n' $(subst :, ,$(PROCEDURE_SEEDS)) | xargs -L 1 -P 4 $(PROCEDURES) --steps 3
 	$(PROCEDURES) --seeds 1-8 --steps 5 --jobs 8
 	printf -- '--only %s --seeds %s\n' $(subst :, ,$(REPOSITORY_SEEDS)) | xargs -L 1 -P 6 $(PROCEDURES) --suite repository --steps 3
+	$(PROCEDURES) --suite power --seeds 1-3 --steps 3 --jobs 3
 
 test-slow: root test-packages ui nextest ## Run the slow tier: browsers, network faults, model checks, installer and updates
 	$(NEXTEST) slow
@@ -271,6 +272,9 @@ procedures: network $(if $(HOLDFAST),,dev) ## Run 500 random administrative proc
 
 procedures-backup: network $(if $(HOLDFAST),,dev) ## Run 300 random procedures on backup repositories; SEED=n or SEED=31-60 chooses others
 	$(PROCEDURES) --suite repository --seeds $(or $(SEED),1-30) --steps 10 --jobs 6
+
+power-cuts: root network file-systems $(if $(HOLDFAST),,dev) ## Run 100 rounds of power cuts and failing writes on real file systems; SEED=n or SEED=11-20 chooses others
+	$(PROCEDURES) --suite power --seeds $(or $(SEED),1-10) --steps 10 --jobs 4
 
 fuzz: ## Fuzz each input parser for ten minutes with a memory limit (needs cargo-fuzz)
 	tests/fuzz/run.sh

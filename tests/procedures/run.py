@@ -18,10 +18,15 @@ from pathlib import Path
 from typing import Any
 
 import catalogue
+import power
 import repository
 
-SUITES = {"nodes": list(catalogue.PROCEDURES), "repository": list(repository.PROCEDURES)}
-NAMESPACES = ["unshare", "--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"]
+SUITES = {
+    "nodes": list(catalogue.PROCEDURES),
+    "repository": list(repository.PROCEDURES),
+    "power": list(power.PROCEDURES),
+}
+NAMESPACES = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
 STEP_SECONDS_MAX = 300
 TRACE_LINES = 30
 
@@ -75,7 +80,9 @@ def run_seed(options: argparse.Namespace, seed: int) -> Any:
     shutil.rmtree(logs, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix=f"procedures-{seed}-") as name:
         folder, script = Path(name), str(Path(__file__).with_name("scenario.py"))
-        line = [*NAMESPACES, sys.executable, script, options.binary, options.old_binary or "", options.suite]
+        # Only the real root can mount a loop device.
+        user = [] if options.suite == "power" else ["--map-root-user"]
+        line = [*NAMESPACES, *user, sys.executable, script, options.binary, options.old_binary or "", options.suite]
         line += [name, str(seed), str(options.steps)]
         try:
             with (folder / "trace.log").open("w") as trace:

@@ -12,6 +12,7 @@ from random import Random
 
 import network
 import oracle
+import power
 import repository
 import retention
 from catalogue import PROCEDURES, draw
@@ -55,9 +56,11 @@ def main() -> None:
         sys.exit("use run.py: this changes the network of its namespace")
     binary, old_binary, suite, folder, seed, steps, *names = sys.argv[1:]
     network.start_router()
-    world = World(int(seed), binary, Path(folder))
+    world = (power.Room if suite == "power" else World)(int(seed), binary, Path(folder))
     try:
-        if suite == "repository":
+        if isinstance(world, power.Room):
+            power.play(world, int(seed), int(steps), names)
+        elif suite == "repository":
             repository.play(world, int(seed), int(steps), names, old_binary)
         else:
             play(world, int(seed), int(steps), names)
