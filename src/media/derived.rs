@@ -152,6 +152,9 @@ impl Derived {
     }
 
     fn keep(&self, hash: &BlobHash, looked: &Looked) -> io::Result<Known> {
+        // The child process does not sync, and a power cut would leave an empty preview for good.
+        let rename_synced =
+            |from: &Path, to: &Path| fs::File::open(from)?.sync_data().and_then(|()| fs::rename(from, to));
         let place = self.path(hash, "json");
         create_private_dir(place.parent().unwrap_or(&self.root))?;
         let mut known = Known {
@@ -164,11 +167,11 @@ impl Derived {
             top: None,
         };
         if let Some((path, media_type)) = &looked.top {
-            fs::rename(path, self.path(hash, TOP))?;
+            rename_synced(path, &self.path(hash, TOP))?;
             known.top = Some((*media_type).to_owned());
         }
         for preview in &looked.previews {
-            fs::rename(&preview.path, self.path(hash, &Self::end(preview.size)))?;
+            rename_synced(&preview.path, &self.path(hash, &Self::end(preview.size)))?;
             known.previews.push((preview.size, preview.media_type.to_owned()));
         }
         if let Some(text) = &looked.text {

@@ -193,7 +193,9 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
         step()?;
         if name == IDENTITY && old.exists() {
             // Replaced in one step: without it the directory would be nobody's.
-            fs::copy(&old, aside.join(&name)).map_err(io("copy aside", &old))?;
+            fs::read(&old)
+                .and_then(|bytes| write_private(&aside.join(&name), &bytes))
+                .map_err(io("copy aside", &old))?;
         } else if old.exists() {
             move_aside(&old, &aside)?;
         }
