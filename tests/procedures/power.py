@@ -16,7 +16,7 @@ from typing import Callable, Iterator
 import backups
 import pair
 from drive import Drive
-from machine import Machine
+from machine import ENVIRONMENT, Machine
 from model import File
 from report import Failure, NotYet, count, fail_with_traceback, require, until
 from storage import mount
@@ -226,6 +226,25 @@ def restore_last_backup(room: Room) -> None:
         room.check(everywhere=True)
 
 
+def fail_log_sync(room: Room) -> None:
+    """The sync of a record of several pages fails. It needs a segment of the real size: a small one would end first."""
+    node, load = room.nodes[0], room.load
+    with load.paused():
+        node.stop()
+        del ENVIRONMENT["HOLDFAST_TEST_SMALL_LIMITS"]
+        node.start()
+        load.write(2)
+        message = {"client_id": str(uuid.uuid4()), "body": hashlib.shake_128(b"noise").hexdigest(7000)}
+        with room.drives[node].io_errors():
+            count("fault", "log-sync")
+            node.request("POST", f"channels/{load.ids['filler']}/messages", load.token, message)
+            until(f"{node} has stopped", lambda: require(not node.running, "it runs on after a failed sync"))
+        node.start()
+        load.write(2)
+        room.cut_power([node])
+        room.check(everywhere=True)
+
+
 def play(room: Room, seed: int, steps: int, names: list[str]) -> None:
     set_up(room, seed)
     for step in range(1, steps + 1):
@@ -236,3 +255,4 @@ def play(room: Room, seed: int, steps: int, names: list[str]) -> None:
         room.check(everywhere=True)
         room.check_backups()
     restore_last_backup(room)
+    fail_log_sync(room)
