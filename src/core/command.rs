@@ -6,6 +6,7 @@
 
 mod dated;
 pub mod facts;
+pub mod target;
 
 use bytes::Bytes;
 
@@ -636,6 +637,9 @@ pub struct Salvage {
     /// The whole value at the end of the tail, as JSON without secrets, for a conflict.
     #[prost(string, tag = "13")]
     pub other: String,
+    /// With `SendMessage`: it displaces no newer message from its sender's recent sends. Level 7.
+    #[prost(bool, tag = "14")]
+    pub keeps_newer_sends: bool,
 }
 
 /// What to do about a conflict.

@@ -100,11 +100,11 @@ impl Machine {
         if let Some(site) = &site {
             ctx.id = sites::entry_id(before, site, ctx.id, ctx.actor, command)?;
         }
+        let reply = self.rule(ctx, command)?;
         if matches!(command, Command::Retention(_)) {
             // A purge removes the client IDs that this cache is derived from.
-            self.arrived.forget();
+            self.arrived.forget_changed(ctx.changes.writes());
         }
-        let reply = self.rule(ctx, command)?;
         crate::erasure::guard(ctx, command)?;
         crate::security::observe(ctx)?;
         if matches!(command, Command::Site(_)) {

@@ -29,6 +29,9 @@ use super::quarantine::{self, Items, Tail};
 use super::wire::{Class, Salvage, SalvageRefusal};
 use crate::limits;
 
+/// The command level of [`command::Salvage::keeps_newer_sends`].
+const KEEPS_NEWER_SENDS_LEVEL: u32 = 7;
+
 /// How far the tail is that is being proposed now, for the status.
 #[derive(Debug, Default)]
 pub(super) struct Progress(Mutex<Option<(PathBuf, Salvaged)>>);
@@ -258,7 +261,8 @@ impl Admission {
                 }
             };
             has_new |= !merge::is_placeholder(&salvage);
-            admitted.push(Admitted::New(Box::new(salvage)));
+            let keeps_newer_sends = node.level() >= KEEPS_NEWER_SENDS_LEVEL;
+            admitted.push(Admitted::New(Box::new(command::Salvage { keeps_newer_sends, ..salvage })));
         }
         Ok(admitted)
     }

@@ -1,16 +1,17 @@
 //! The receiving end of the pass-through: see [`holdfast_api::pass_through`].
 
 use std::convert::Infallible;
+use std::time::Duration;
 
 use axum::body::Body;
 use axum::http::{Method, Request, Response, StatusCode};
 use holdfast_api::App;
-use holdfast_api::limits::{TUNNEL_STREAM_WINDOW_BYTES, TUNNEL_WINDOW_BYTES};
+use holdfast_api::limits::{TUNNEL_SILENCE_MS_MAX, TUNNEL_STREAM_WINDOW_BYTES, TUNNEL_WINDOW_BYTES};
 use holdfast_api::pass_through::{CLIENT, PROXIED};
 use holdfast_replication::Tunnel;
 use hyper::body::Incoming;
 use hyper::server::conn::http2;
-use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::task::JoinSet;
 
 use super::listener::Listener;
@@ -38,6 +39,10 @@ async fn serve(app: App, listener: Listener, Tunnel { stream, mut permit }: Tunn
         std::future::ready(Ok::<_, Infallible>(response))
     });
     let mut builder = http2::Builder::new(TokioExecutor::new());
+    // This end gives a silent tunnel up too. Otherwise a send that a partition has held would arrive when the network heals, long after
+    // its client has sent it again.
+    let silence_max = Duration::from_millis(TUNNEL_SILENCE_MS_MAX);
+    builder.timer(TokioTimer::new()).keep_alive_interval(silence_max / 4).keep_alive_timeout(silence_max);
     // The listener's limit on connections applies instead.
     builder
         .max_concurrent_streams(None)

@@ -28,6 +28,7 @@ fn salvage(server: &mut Server, actor: &Person, commands: Vec<(Command, &Value)>
             node: 2,
             envelope: inner.encode_to_vec().into(),
             seq_at_fork: 0,
+            keeps_newer_sends: false,
             other: other.to_string(),
             ..Salvage::default()
         };

@@ -4,6 +4,7 @@
 mod faithful;
 mod overlap;
 mod retention;
+mod shifted;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -211,7 +212,8 @@ fn propose(active: &mut Side, plan: &Merge) {
     let mut arrived = merge::Arrived::default();
     for item in &plan.items {
         let item = merge::Item::decode(item.encode().into()).unwrap();
-        let item = merge::admit(&active.node.view, &mut arrived, item).unwrap();
+        let mut item = merge::admit(&active.node.view, &mut arrived, item).unwrap();
+        item.keeps_newer_sends = active.held.is_none();
         let envelope = Envelope { actor: Some(Actor::system()), command: Some(Command::Salvage(item.clone())) };
         let entry = active.node.command(&envelope);
         let fresh = Machine::default().apply(&entry, &active.node.view).unwrap();

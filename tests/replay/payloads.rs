@@ -353,6 +353,7 @@ fn pair_samples() -> Vec<Command> {
             edits: 3,
             edited_ms: 1_800_000_000_000,
             seq_at_fork: 299,
+            keeps_newer_sends: false,
             seen: sixteen(),
             other: "{}".to_owned(),
         }),

@@ -192,8 +192,8 @@ impl Command {
                 facts("note_pair", 2, Late::Gone),
             Self::Salvage(Salvage {
                 tail, ordinal: _, index: _, epoch: _, hlc: _, site: _, node: _, envelope: _, edits: _, edited_ms: _,
-                seq_at_fork: _, seen: _, other: _,
-            }) => facts("salvage", 2.max(highest(tail, |TailId { node: _, epoch: _, fork: _ }| 1)), Late::Gone),
+                seq_at_fork: _, seen: _, other: _, keeps_newer_sends: keeps,
+            }) => facts("salvage", highest(tail, |TailId { node: _, epoch: _, fork: _ }| 1).max(if *keeps { 7 } else { 2 }), Late::Gone),
             Self::ResolveConflict(ResolveConflict {
                 conflict: _, version: _, record_version: _, decision: _, user, channel, settings,
             }) => {

@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 
+use crate::command::target::Target;
 use crate::command::{Command, Envelope, SendMessage};
 use crate::entry::{Entry, EntryKind};
 use crate::ids::ChannelId;
@@ -53,20 +54,23 @@ impl<'a> Gap<'a> {
 
     fn is_ambiguous(&self, command: &mut Command) -> Result<bool, ViewError> {
         let places: Vec<(u64, u64)> = match command {
-            Command::EditMessage(c) => vec![(c.channel, c.seq)],
-            Command::DeleteMessage(c) => vec![(c.channel, c.seq)],
-            Command::Plan(c) => vec![(c.channel, c.seq)],
             Command::SendTranscript(c) => c.sources.iter().map(|source| (source.channel, source.seq)).collect(),
-            Command::SendMessage(c) | Command::SendAndCopy(c) => {
-                c.extras.iter().filter_map(|extras| extras.forwarded).map(|from| (from.channel, from.seq)).collect()
-            }
             Command::Salvage(item) => {
-                let inner = super::inner(item).and_then(|envelope| envelope.command);
-                let change = inner
-                    .filter(|it| matches!(it, Command::EditMessage(_) | Command::DeleteMessage(_) | Command::Plan(_)));
-                return change.map_or(Ok(false), |mut change| self.is_ambiguous(&mut change));
+                let Some(mut inner) = super::inner(item).and_then(|envelope| envelope.command) else {
+                    return Ok(false);
+                };
+                return if matches!(inner.target(), Target::Message(..)) {
+                    self.is_ambiguous(&mut inner)
+                } else {
+                    Ok(false)
+                };
             }
-            other => other.message_put_on().map(|(channel, seq)| (*channel, *seq)).into_iter().collect(),
+            other => match other.target() {
+                Target::PutOn(channel, seq) | Target::Message(channel, seq) | Target::Source(channel, seq) => {
+                    vec![(*channel, *seq)]
+                }
+                Target::None | Target::Conversation(_) | Target::Files(_) | Target::Special => Vec::new(),
+            },
         };
         places.into_iter().try_fold(false, |found, place| Ok(found || self.is_later(place)?))
     }

@@ -72,17 +72,6 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
         }
         Command::NotePair(c) => note_pair(ctx, c),
         Command::Retention(c) => retention(ctx, (**c).clone()),
-        Command::OpenThread(_)
-        | Command::React(_)
-        | Command::PinMessage(_)
-        | Command::SaveMessage(_)
-        | Command::ConfirmMessage(_)
-        | Command::PressButton(_)
-        | Command::UpdateActions(_)
-        | Command::CastVote(_)
-        | Command::ClosePoll(_)
-        | Command::ReportMessage(_)
-        | Command::MarkUnread(_) => put_on(machine, ctx, (item, command.clone())),
         Command::VoiceCall(c) => {
             let mut c = c.clone();
             c.channel = alias(ctx, ChannelId(c.channel))?.0;
@@ -93,7 +82,7 @@ pub(super) fn run(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage,
             machine.rule(ctx, &Command::FollowThread(FollowThread { thread, ..*c }))
         }
         Command::UpdatePair(_) | Command::Salvage(_) | Command::NoteRestore(_) => Ok(Reply::Done),
-        other => machine.rule(ctx, other),
+        other => by_rule(machine, ctx, (item, other.clone())),
     }
 }
 
@@ -110,10 +99,10 @@ fn retention(ctx: &mut Context<'_>, mut command: RetentionCommand) -> Ruled<Repl
     crate::retention::run(ctx, &command)
 }
 
-/// Puts something on a message, wherever that stands here. A thread that both sides opened is the active's.
-fn put_on(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, Command)) -> Ruled<Reply> {
+/// Runs the command's own rule. It puts something on a message wherever that stands here, and a thread that both sides opened is the active's.
+fn by_rule(machine: &mut Machine, ctx: &mut Context<'_>, work: (&Salvage, Command)) -> Ruled<Reply> {
     let (item, mut command) = work;
-    let (channel, seq) = command.message_put_on().ok_or(RefusalCode::InvalidCommand)?;
+    let Some((channel, seq)) = command.message_put_on() else { return machine.rule(ctx, &command) };
     let found = place(machine, ctx, (item, ChannelId(*channel), *seq))?;
     (*channel, *seq) = (found.0.0, found.1);
     if !matches!(command, Command::OpenThread(_)) {
@@ -192,20 +181,28 @@ fn send(
     ctx.events.push(Event::MessageCreated { message });
     ctx.changes.replace(Key::Message(id, seq), None, row);
     ctx.changes.put(Key::ChannelHead(id), new_head)?;
-    // Who had read everything has not to read an own message; who had not, has not now.
+    mark_own_read(ctx, sender, (id, seq))?;
+    if let Some(thread) = &stream.thread {
+        threads::answered(ctx, (id, thread), sender, seq)?;
+    }
+    let origin = Origin { sender, client_id, channel: id, seq };
+    match remembered {
+        None if item.keeps_newer_sends => messages::remember_late(ctx, ring, origin, item.ordinal)?,
+        None => messages::remember(ctx, ring, origin)?,
+        Some(_) => {}
+    }
+    Ok(Reply::Sent(Sent { id: MessageId(ctx.id), channel: id, seq, created_ms: ctx.now_ms, duplicate: false }))
+}
+
+/// Who had read everything has not to read an own message; who had not, has not now.
+fn mark_own_read(ctx: &mut Context<'_>, sender: UserId, (id, seq): (ChannelId, u64)) -> Ruled<()> {
     if let Some(own) = ctx.changes.row::<rows::Membership>(Key::Membership(sender, id))?
         && own.read_seq + 1 == seq
     {
         let moved = rows::Membership { read_seq: seq, ..(*own).clone() };
         ctx.changes.replace(Key::Membership(sender, id), Some(Value::Membership(own)), moved);
     }
-    if let Some(thread) = &stream.thread {
-        threads::answered(ctx, (id, thread), sender, seq)?;
-    }
-    if remembered.is_none() {
-        messages::remember(ctx, ring, Origin { sender, client_id, channel: id, seq })?;
-    }
-    Ok(Reply::Sent(Sent { id: MessageId(ctx.id), channel: id, seq, created_ms: ctx.now_ms, duplicate: false }))
+    Ok(())
 }
 
 /// What a late message has beside its text: what it quotes may have another number here, or is not here.

@@ -43,11 +43,18 @@ impl View for Overlay<'_> {
         direction: Direction,
         limit: usize,
     ) -> Result<Vec<(Key, Value)>, ViewError> {
-        // Each changed row may hide one below: with so many more, enough are left.
-        let hidden = self.rows.range(range.clone()).count();
-        let below = self.below.scan(range.clone(), direction, limit.saturating_add(hidden))?;
+        // Changes beyond the first `limit` rows cannot be in the result, and a long tail has many.
+        let (mut all, mut changed, mut present) = (self.rows.range(range.clone()), Vec::new(), 0);
+        while present < limit
+            && let Some((key, value)) = if direction == Direction::Up { all.next() } else { all.next_back() }
+        {
+            present += usize::from(value.is_some());
+            changed.push((key, value));
+        }
+        // Each removed row may hide one below: with so many more, enough are left.
+        let below = self.below.scan(range, direction, limit.saturating_add(changed.len() - present))?;
         let mut rows: BTreeMap<Key, Value> = below.into_iter().collect();
-        for (key, value) in self.rows.range(range) {
+        for (key, value) in changed {
             match value {
                 Some(value) => drop(rows.insert(*key, value.clone())),
                 None => drop(rows.remove(key)),

@@ -5,6 +5,7 @@ use prost::Message as _;
 
 use super::plan::sealed;
 use crate::chat::apps;
+use crate::command::target::Target;
 use crate::command::{Actor, Command, MarkRead, Salvage};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -144,23 +145,9 @@ pub(super) fn fingerprint(row: Option<&Value>) -> Bytes {
 
 /// The conversation and message that a command names, where its rule does not translate them for a late command.
 pub(super) fn target(command: &mut Command) -> Option<(&mut u64, Option<&mut u64>)> {
-    Some(match command {
-        Command::EditMessage(c) => (&mut c.channel, Some(&mut c.seq)),
-        Command::DeleteMessage(c) => (&mut c.channel, Some(&mut c.seq)),
-        Command::Plan(c) => (&mut c.channel, Some(&mut c.seq)),
-        Command::SaveDraft(c) => (&mut c.channel, None),
-        Command::CloseConversation(c) => (&mut c.channel, None),
-        Command::RemoveMember(c) => (&mut c.channel, None),
-        Command::Assistant(c) => match &mut c.action {
-            Some(assistants::commands::Action::AllowAi(c)) => (&mut c.channel, None),
-            _ => return None,
-        },
-        Command::SendMessage(message)
-        | Command::SendAndCopy(message)
-        | Command::SendTranscript(crate::command::SendTranscript { message, .. }) => {
-            let source = message.extras.as_mut()?.forwarded.as_mut()?;
-            (&mut source.channel, Some(&mut source.seq))
-        }
-        _ => return None,
-    })
+    match command.target() {
+        Target::Message(channel, seq) | Target::Source(channel, seq) => Some((channel, Some(seq))),
+        Target::Conversation(channel) => Some((channel, None)),
+        Target::None | Target::PutOn(..) | Target::Files(_) | Target::Special => None,
+    }
 }

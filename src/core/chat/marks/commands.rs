@@ -1,27 +1,5 @@
 //! What people put on messages: reactions, pins, and the marks that are only for oneself.
 
-use crate::command::{CastVote, ClosePoll, Command, ConfirmMessage, MarkUnread, OpenThread, ReportMessage};
-
-impl Command {
-    /// Where the message is that it puts something on, if it does: on the other side of a fork that place may be another message's.
-    pub(crate) const fn message_put_on(&mut self) -> Option<(&mut u64, &mut u64)> {
-        match self {
-            Self::OpenThread(OpenThread { channel, seq })
-            | Self::React(React { channel, seq, .. })
-            | Self::PinMessage(PinMessage { channel, seq, .. })
-            | Self::SaveMessage(SaveMessage { channel, seq, .. })
-            | Self::ConfirmMessage(ConfirmMessage { channel, seq })
-            | Self::CastVote(CastVote { channel, seq, .. })
-            | Self::ClosePoll(ClosePoll { channel, seq })
-            | Self::ReportMessage(ReportMessage { channel, seq, .. })
-            | Self::MarkUnread(MarkUnread { channel, seq }) => Some((channel, seq)),
-            Self::PressButton(c) => Some((&mut c.channel, &mut c.seq)),
-            Self::UpdateActions(c) => Some((&mut c.channel, &mut c.seq)),
-            _ => None,
-        }
-    }
-}
-
 /// React to a message, or take the reaction back. Level 4.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct React {

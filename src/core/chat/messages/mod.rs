@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 pub(crate) use reading::{mark_read, move_read_mark};
 pub use sent::{SentRing, SentRings};
-pub(crate) use sent::{client_number, remember};
+pub(crate) use sent::{client_number, remember, remember_late};
 
 use super::{
     Context, Reply, Ruled, Sent, active_user, earlier, extras, files, slow_mode, threads, transcripts, webhooks,

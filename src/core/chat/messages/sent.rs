@@ -11,7 +11,7 @@ use foldhash::HashMap;
 
 use super::Origin;
 use crate::chat::{Context, Ruled};
-use crate::ids::UserId;
+use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::{SENT_RING, SENT_RINGS_CACHED, SENT_TAGS_CACHED};
 use crate::rows::{self, Value};
@@ -142,7 +142,30 @@ impl SentRings {
 /// Records a send in its sender's ring. Nothing may be refused after it: the cache would have a send that the state does not.
 pub(crate) fn remember(ctx: &mut Context<'_>, ring: &mut SentRing, origin: Origin) -> Ruled<()> {
     let number = ring.count + 1;
-    let slot = (number % u64::from(SENT_RING)) as u16;
+    store(ctx, ring, (slot_of(number), number), origin)
+}
+
+/// As [`remember`], for a message out of a diverged tail. A merge brings hundreds of them a second, and must not displace a newer send
+/// whose answer is still on its way. `ordinal` spreads those that cannot take the next slot over the others.
+pub(crate) fn remember_late(ctx: &mut Context<'_>, ring: &mut SentRing, origin: Origin, ordinal: u64) -> Ruled<()> {
+    let next = ring.count + 1;
+    for slot in [next, ordinal, ring.count].map(slot_of) {
+        let held = ring.row(&ctx.changes, slot)?;
+        let key = held.as_ref().map(|held| Key::Message(ChannelId(held.channel), held.seq));
+        let message = key.map(|key| ctx.changes.row::<rows::Message>(key)).transpose()?.flatten();
+        if message.is_none_or(|message| message.created_ms <= ctx.now_ms) {
+            let number = if slot == slot_of(next) { next } else { held.map_or(0, |held| held.number) };
+            return store(ctx, ring, (slot, number), origin);
+        }
+    }
+    Ok(())
+}
+
+fn slot_of(number: u64) -> u16 {
+    (number % u64::from(SENT_RING)) as u16
+}
+
+fn store(ctx: &mut Context<'_>, ring: &mut SentRing, (slot, number): (u16, u64), origin: Origin) -> Ruled<()> {
     let row = Arc::new(rows::Sent { number, client_id: origin.client_id, channel: origin.channel.0, seq: origin.seq });
     let before = ring.row(&ctx.changes, slot)?.map(Value::Sent);
     ring.set(slot, row.clone());

@@ -8,8 +8,9 @@ use super::{Draft, Header, Merge, Reading, sealed};
 use crate::assistants::commands::{Action, AssistantCommand};
 use crate::chat::parts::MessageContent;
 use crate::chat::{copies, links};
+use crate::command::target::Target;
 use crate::command::{
-    Actor, Command, CreateUsers, DeleteMessage, EditMessage, Envelope, MarkRead, NewUser, ReadMark, Salvage,
+    Actor, Command, CreateUsers, DeleteMessage, EditMessage, Envelope, FilePlace, MarkRead, NewUser, ReadMark, Salvage,
     SendMessage, SendTranscript, TailId, UpdateChannel, UpdateSettings, UpdateUser,
 };
 use crate::ids::{ChannelId, Hlc, InviteId, SessionId, UserId};
@@ -57,7 +58,7 @@ impl Reading<'_> {
     fn translated(&self, item: &mut Salvage) -> Result<Option<Variant>, ViewError> {
         let Some(Envelope { actor: Some(actor), command: Some(mut command) }) = inner(item) else { return Ok(None) };
         let is_change = matches!(command, Command::EditMessage(_) | Command::DeleteMessage(_));
-        let needs_target = is_change || matches!(command, Command::Plan(_));
+        let needs_target = matches!(command.target(), Target::Message(..));
         let Some((channel, seq)) = target(&mut command) else { return Ok(None) };
         let (id, seq) = (ChannelId(std::mem::take(channel)), seq.map_or(0, std::mem::take));
         let mut aim = Salvage::default();
@@ -186,6 +187,9 @@ impl Reading<'_> {
             self.aims_at(item, (ChannelId(*channel), *seq))?;
             return Ok(command);
         }
+        if let Target::Files(places) = command.target() {
+            *places = self.outside_tail(std::mem::take(places))?;
+        }
         let version = |found: Option<u64>| found.unwrap_or(1);
         Ok(match command {
             Command::UpdateUser(c) => {
@@ -227,6 +231,18 @@ impl Reading<'_> {
                 other
             }
         })
+    }
+
+    /// The uses of files that are not in messages of the tail.
+    fn outside_tail(&self, places: Vec<FilePlace>) -> Result<Vec<FilePlace>, ViewError> {
+        let mut kept = Vec::new();
+        for place in places {
+            let id = ChannelId(place.of);
+            if place.seq <= self.last_seq_at_fork(id)? || self.end.get(&Key::Message(id, place.seq))?.is_none() {
+                kept.push(place);
+            }
+        }
+        Ok(kept)
     }
 
     /// Notes which message an item is about. One that the tail sent has another number on the active: its sender and client id say which.
