@@ -82,6 +82,7 @@ impl Identity {
             next_certificate: None,
             addresses: Vec::new(),
             dialled: String::new(),
+            started_ms: 0,
         }
     }
 }
@@ -120,6 +121,11 @@ pub(super) struct Context {
     pub(super) committed: Watched<u64>,
     pub(super) contacts: Contacts,
     pub(super) exchange: super::exchange::Exchange,
+    /// When this process started, in Unix milliseconds.
+    pub(super) started_ms: u64,
+    pub(super) clones: super::clones::Clones,
+    pub(super) unproven: super::unproven::Unproven,
+    pub(super) peer_tail: super::merging::PeerTail,
     /// Where the others reach this node.
     pub(super) peer_port: PeerPort,
     /// What other members said of themselves when a link was made.
@@ -243,8 +249,16 @@ impl Context {
         }
         let (welcome, link) = dialled?;
         self.contacts.found(member, address);
+        self.clones.note_original((member, welcome.hello.started_ms));
         self.note_hello(&welcome.hello);
         Ok((welcome, link))
+    }
+
+    /// Whether the process that said this hello counts as its member now. A cluster has its own check.
+    pub(super) fn admits(&self, hello: &Hello) -> bool {
+        let is_reached = || self.is_reached(hello.member);
+        self.cluster.get().is_some()
+            || self.clones.admits((hello.member, hello.started_ms), is_reached, self.silence_max())
     }
 
     /// Remembers what a member says of itself.
@@ -266,7 +280,8 @@ impl Context {
         let epoch = self.active_epoch.get().unwrap_or_default();
         let hello = self.identity.hello(class, (epoch, self.settings.latest().level()), self.now_ms());
         let (next_certificate, addresses) = (self.renewal.next(), self.peer_port.addresses());
-        Hello { next_certificate, addresses, client_url: self.client_url(), level: self.level(), ..hello }
+        let started_ms = self.started_ms;
+        Hello { next_certificate, addresses, started_ms, client_url: self.client_url(), level: self.level(), ..hello }
     }
 
     /// The highest command level that this node takes.

@@ -423,6 +423,7 @@ impl Group {
         if let Some(other) = other.filter(|other| member.is_none_or(|member| member == *other)) {
             self.refuse_to_drop_files(other).await?;
             self.refuse_to_drop_unmerged(&[other]).await?;
+            self.refuse_to_drop_records().await?;
         }
         self.remove_by_force(member, actor).await
     }

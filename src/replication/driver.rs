@@ -144,6 +144,9 @@ pub(super) struct Driver {
     /// The pair settings that the members were last taken from.
     settings_version: Option<u64>,
     started: Instant,
+    /// When the protocol took its last step, and when it went on after the latest pause of this process.
+    stepped_ms: u64,
+    resumed_ms: Option<u64>,
 }
 
 /// What a driver is made of.
@@ -173,6 +176,8 @@ impl Driver {
             following: None,
             settings_version: None,
             started: Instant::now(),
+            stepped_ms: 0,
+            resumed_ms: None,
         }
     }
 
@@ -274,10 +279,29 @@ impl Driver {
             // An earlier one of them may have armed it anew.
             if self.timers.get(&timer).is_some_and(|at| *at <= now) {
                 self.timers.remove(&timer);
+                if timer == Timer::PromoteAfter && self.is_unheard_since_pause() {
+                    self.step(Input::WasPaused)?;
+                }
                 self.step(Input::Fired(timer))?;
             }
         }
         Ok(())
+    }
+
+    /// Notes a pause of this process. A running one takes a step with each heartbeat.
+    fn note_pause(&mut self, now_ms: u64) {
+        let idle_ms = now_ms - std::mem::replace(&mut self.stepped_ms, now_ms);
+        if idle_ms > limits::PAUSE_MS_MIN && idle_ms > self.context.settings.latest().protocol().promote_after_ms {
+            self.resumed_ms = Some(now_ms);
+        }
+    }
+
+    /// Whether the peer has been silent since a pause. What arrives right after one has waited in a socket, and proves nothing.
+    fn is_unheard_since_pause(&mut self) -> bool {
+        let now_ms = self.now_ms();
+        self.note_pause(now_ms);
+        let heard_ms = self.core.status(now_ms).peer.and_then(|peer| peer.heard_ms_ago).map(|ago| now_ms - ago);
+        self.resumed_ms.is_some_and(|resumed_ms| heard_ms < Some(resumed_ms + limits::PAUSE_MS_MIN))
     }
 
     /// Tells the protocol when the members changed: the pair settings live in the log.
@@ -307,7 +331,9 @@ impl Driver {
 
     /// Keeps how it stands for those who do not wait for an answer.
     fn publish(&self) {
-        *self.events.nudges.latest.lock() = Some(self.core.status(self.now_ms()));
+        let status = self.core.status(self.now_ms());
+        *self.events.nudges.latest.lock() = Some(status);
+        self.context.unproven.review(&status);
     }
 
     /// Tells clients the nodes' addresses and which is active: the other one, as far as anybody knows, while this one can
@@ -332,7 +358,17 @@ impl Driver {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
             let now_ms = self.now_ms();
-            for effect in self.core.step(input, now_ms) {
+            self.note_pause(now_ms);
+            let effects = self.core.step(input, now_ms);
+            for effect in &effects {
+                // Before the promotion is durable: a crash in between must not lose the alarm.
+                if let Effect::Notice(Notice::Promoted { blind: true, forced, .. }) = *effect
+                    && let Some(peer) = self.core.durable().peer
+                {
+                    self.context.unproven.begin(peer, forced, self.context.now_ms())?;
+                }
+            }
+            for effect in effects {
                 self.execute(effect, &mut inputs)?;
             }
         }

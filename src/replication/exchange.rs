@@ -45,6 +45,8 @@ struct NodeReport {
     policies: Policies,
     targets: BTreeMap<String, TargetAccess>,
     rivals: Vec<Member>,
+    /// The members of a pair of which it hears a clone.
+    clones: Vec<Member>,
     unmerged: Counters,
     /// The certificate of the built-in CA.
     ca_pem: String,
@@ -107,12 +109,14 @@ impl Group {
                     policies,
                     targets,
                     rivals: exchange.rivals(),
+                    clones: self.context.clones.members(),
                     unmerged,
                     ca_pem,
                     scrub,
                 })
                 .ok()
             }
+            crate::merging::MERGING_PATH => serde_json::to_vec(&self.has_tail()).ok(),
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
                 Some(Vec::new())
@@ -166,6 +170,10 @@ impl Group {
         loop {
             let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));
             self.exchange_reports().await;
+            if let Some(status) = self.driver().latest() {
+                // So that it is known when that node fails before anybody has asked for the status.
+                self.peer_may_have_tail(&status).await;
+            }
             while Instant::now() < due && self.reached_peers() == reached {
                 sleep(Duration::from_millis(NODE_EXCHANGE_LOOK_MS)).await;
                 // Such a node may release its data at any moment, and cannot say so once it has failed.
@@ -205,6 +213,14 @@ impl Group {
     #[must_use]
     pub fn peers_with_unmerged(&self) -> Vec<Member> {
         self.peers().into_iter().filter(|node| self.context.keepers.contains(*node)).collect()
+    }
+
+    /// The members of a pair that run on two machines, as this node or the other one has noticed.
+    #[must_use]
+    pub fn cloned_nodes(&self) -> Vec<Member> {
+        let mut nodes = BTreeSet::from_iter(self.context.clones.members());
+        nodes.extend(self.context.exchange.reports.lock().values().flat_map(|report| &report.clones));
+        nodes.into_iter().collect()
     }
 
     /// The nodes that run as a separate cluster since a forced recovery, here or there.

@@ -43,6 +43,20 @@ impl Handler {
     }
 }
 
+/// Takes the messages of a control link. Those of a clone are dropped; its link stays, which shows that it still runs.
+async fn hear(context: &Context, (peer, mut is_noted): (&PeerHello, bool), link: Link) -> Result<(), LinkError> {
+    let take = |message| {
+        if context.admits(&peer.hello) {
+            if !std::mem::replace(&mut is_noted, true) {
+                context.note_hello(&peer.hello);
+            }
+            context.driver.received(peer.hello.member, message);
+        }
+        true
+    };
+    control::hear(link, peer.protocol, take).await
+}
+
 impl LinkHandler for Handler {
     fn welcome(&self) -> Welcome {
         let hello: Hello = self.context.hello(Class::Control);
@@ -61,7 +75,12 @@ impl LinkHandler for Handler {
     fn serve(&self, peer: PeerHello, link: Link) -> BoxFuture<'static, ()> {
         let (context, node, group) = (self.context.clone(), self.node.clone(), self.group.clone());
         let (member, class) = (peer.hello.member, link.class());
-        self.note_hello(class, &peer.hello);
+        let is_admitted = class == Class::Join || context.admits(&peer.hello);
+        if is_admitted {
+            self.note_hello(class, &peer.hello);
+        } else if class != Class::Control {
+            return Box::pin(async {});
+        }
         if class == Class::Join {
             let inviter = self.group.inviter();
             return Box::pin(async move {
@@ -75,13 +94,7 @@ impl LinkHandler for Handler {
         Box::pin(async move {
             let served = async {
                 match class {
-                    Class::Control => {
-                        let take = |message| {
-                            context.driver.received(member, message);
-                            true
-                        };
-                        control::hear(link, peer.protocol, take).await
-                    }
+                    Class::Control => hear(&context, (&peer, is_admitted), link).await,
                     // Its log may be of another history, so it proves nothing to a node that joins.
                     Class::Log if context.cluster.get().is_some_and(|it| it.is_joining() || it.is_refused()) => Ok(()),
                     Class::Log => shipper::serve(context.clone(), node, (member, link)).await,

@@ -148,6 +148,12 @@ pub const PEER_SURVEY_MS_MAX: u64 = 3_000;
 pub const NODE_EXCHANGE_MS: u64 = 5_000;
 /// Milliseconds between two checks for a node that has come or gone, which starts an exchange early.
 pub const NODE_EXCHANGE_LOOK_MS: u64 = 500;
+/// Milliseconds that a pause of the process lasts at least, and in which messages from before it have been read afterwards.
+pub const PAUSE_MS_MIN: u64 = 500;
+/// Milliseconds for which a clone of a pair's node is reported and refused after it was last heard: longer than it takes to dial again.
+pub const CLONE_SHOWN_MS: u64 = 10_000;
+/// Processes that are watched as possible clones. Further ones are refused all the same.
+pub const CLONES_MAX: usize = 16;
 /// Milliseconds for which a split brain is reported after it was last seen: longer than a survey with silent nodes.
 pub const SPLIT_SHOWN_MS: u64 = 30_000;
 /// Days after a forced recovery for which the removed nodes are watched: longer than a machine's repair.

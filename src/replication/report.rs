@@ -44,6 +44,10 @@ pub enum PairCondition {
     Exposed(Option<NotAutomatic>),
     /// Both nodes have all records, and some files are not on both yet.
     CopyingFiles,
+    /// The logs are equal, and a diverged tail is not merged yet; with why the other node would not take over now.
+    Merging(Option<NotAutomatic>),
+    /// One of the nodes runs on two machines.
+    Cloned,
     /// This node belongs to a cluster.
     Cluster(holdfast_cluster::ClusterCondition),
 }
@@ -198,7 +202,11 @@ impl Group {
             .and_then(|validity| validity.warning(seconds))
             .or_else(|| context.tls.get()?.witness_warning(seconds));
         let (files, files_since_ms) = self.files_of(&status);
+        let is_merging = self.peer_may_have_tail(&status).await || self.has_tail();
+        let is_cloned = !self.cloned_nodes().is_empty();
         let condition = match self.condition(&status, &settings) {
+            PairCondition::Protected(_) if is_cloned => PairCondition::Cloned,
+            PairCondition::Protected(why) if is_merging => PairCondition::Merging(why),
             PairCondition::Protected(why @ Some(NotAutomatic::PeerSilent)) if !files.is_complete() => {
                 PairCondition::Exposed(why)
             }
@@ -219,12 +227,13 @@ impl Group {
                 PairCondition::MadeAnew => MADE_ANEW.to_owned(),
                 _ => {
                     with_files(summary(condition, &status, &settings) + not_filled(&status), &files)
+                        + context.unproven.since_ms(&status).map_or("", |_| UNPROVEN)
                         + &self.wrong_clock(&settings)
                         + &salvaging(&quarantine)
                         + &ends.as_ref().map_or_else(String::new, |ends| format!("; {ends}"))
                 }
             },
-            protected: status.protected && files.is_complete(),
+            protected: status.protected && files.is_complete() && !is_merging && !is_cloned,
             files,
             exposed_since_ms: status.exposed_ms.map(|ms| now.saturating_sub(ms)).or(files_since_ms),
             exposed_from: status.exposed_from,
@@ -240,14 +249,7 @@ impl Group {
             disk_answers: self.disk_answers(),
             state_differs: self.node.state_mismatches() > 0,
             committed_index: self.node.committed_index(),
-            pairing: PairingReport {
-                version: status.pairing.version,
-                state: match status.pairing.state {
-                    PairingState::Paired { .. } => "paired",
-                    PairingState::Solo { .. } => "solo",
-                },
-                active: status.pairing.active,
-            },
+            pairing: pairing(&status),
             members: self.members(&settings, &status),
             notices: context.notices.latest(),
             quarantine,
@@ -372,6 +374,14 @@ impl MemberReport {
     }
 }
 
+const fn pairing(status: &Status) -> PairingReport {
+    let state = match status.pairing.state {
+        PairingState::Paired { .. } => "paired",
+        PairingState::Solo { .. } => "solo",
+    };
+    PairingReport { version: status.pairing.version, state, active: status.pairing.active }
+}
+
 const fn role(role: Role) -> &'static str {
     match role {
         Role::Active => "active",
@@ -396,6 +406,9 @@ fn obstacle(why: NotAutomatic) -> String {
     };
     told.to_owned()
 }
+
+/// What is added after a promotion without proof.
+const UNPROVEN: &str = "; the other node may have earlier records that this one lacks";
 
 /// What a node shows whose part in the pair does not move.
 const STUCK: &str = "this node does not take part: its disk does not answer, and the others go on without it; look at the \
@@ -467,6 +480,12 @@ fn summary(condition: PairCondition, status: &Status, settings: &PairSettings) -
         }
         PairCondition::CopyingFiles => {
             format!("exposed: {active} is active, and both nodes have all messages but not yet all files")
+        }
+        PairCondition::Merging(_) => {
+            format!("exposed: {active} is active, and records that only one node has are not merged yet")
+        }
+        PairCondition::Cloned => {
+            format!("not protected: two machines run as the same node, so stop the copy; {active} is active")
         }
         // They have sentences of their own.
         PairCondition::Stuck

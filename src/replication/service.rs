@@ -162,6 +162,8 @@ impl PairService {
     pub fn with_node(self, node: Node) -> Result<(PairRuntime, Group), PairError> {
         let end = self.check_memory(&node).map(|()| node.log().last_position())?;
         self.watcher.opened(end);
+        let started_ms = self.options.place.execution.now_ms();
+        let peer = self.settings.latest().others(self.options.identity.member).0;
         let context = Arc::new(Context {
             member: self.options.identity.member,
             client_url: ArcSwap::from_pointee(self.options.identity.client_url.clone()),
@@ -176,6 +178,10 @@ impl PairService {
             committed: Watched::new(node.committed_index()),
             contacts: Contacts::open(&self.options.pair_dir()),
             exchange: Default::default(),
+            started_ms,
+            clones: Default::default(),
+            unproven: crate::unproven::Unproven::open(&self.options.pair_dir(), peer, started_ms),
+            peer_tail: Default::default(),
             peer_port: self.options.peer_port(),
             hellos: parking_lot::Mutex::default(),
             accepted_level: OnceLock::new(),

@@ -28,6 +28,8 @@ mod positions;
 mod retention;
 mod returning;
 mod search;
+mod splits;
+mod stale;
 mod switchover;
 mod syslog;
 mod takeover;

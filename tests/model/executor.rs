@@ -281,19 +281,23 @@ impl Check {
         let node = &world.nodes[usize::from(me) - 1];
         let behind = matches!(before.pairing.state,
             holdfast::core::failover::PairingState::Solo { epoch, .. } if epoch.member() != me);
-        if unvoted && !forced && behind && !before.was_active {
+        if unvoted && !forced && behind {
             world.bad = Some("promoted itself although its record names the other one");
         }
         if forced {
             self.excuse(world, me, epoch);
+        } else if unvoted && before.was_active {
+            self.cover("a restarted node promoted itself");
+            let is_paired = matches!(before.pairing.state, holdfast::core::failover::PairingState::Paired { .. });
+            if is_paired && before.pairing.version > 0 {
+                world.bad = Some("resumed although the other one was entitled to take over");
+            }
         } else if unvoted && !blind {
             self.cover("a standby promoted itself");
             // The record before this one, in its own log, is what it had: it reached what it was told.
             if node.told > node.log.len() - 1 {
                 world.bad = Some("promoted itself although it lacks what it knew to be committed");
             }
-        } else if unvoted {
-            self.cover("a restarted node promoted itself");
         }
     }
 

@@ -90,7 +90,7 @@ fn a_pair_without_a_witness_and_no_partition() {
     let bounds = bounds([1, 2, 1, 4], [1, 3, 1, 5]);
     let config = Config::pair("no witness, no partition", false, bounds);
     let config = Config { unvoted: true, truthful: true, p4_every: if large() { 4_096 } else { 256 }, ..config };
-    holds(config, &["a standby promoted itself", "a restarted node promoted itself", "the peer's vote"]);
+    holds(config, &["a standby promoted itself", "the peer's vote"]);
 }
 
 /// A standby says that it acknowledges nothing for now: whenever it likes, true or not, and from whichever life.

@@ -101,6 +101,8 @@ struct Run {
 pub(crate) fn heals(world: &World, missing: Missing) -> Verdict {
     let dead = missing.member();
     let mut run = Run::new(world, missing);
+    // A survivor that was restarted, or cut off from a living active, cannot know what the missing one has acknowledged.
+    let is_in_doubt = dead.is_some() && run.nodes.values().all(|node| !node.member.trusts_its_record());
     while let Some((at_ms, event)) = run.events.pop_first() {
         if at_ms > HEALS_MS_MAX || run.acknowledged {
             break;
@@ -114,7 +116,8 @@ pub(crate) fn heals(world: &World, missing: Missing) -> Verdict {
     // know what was acknowledged in that.
     let by_itself = |node: &Node| is_solo_of(node.member.durable().pairing.state, |_, _| true);
     let alone = world.witnesses.is_empty();
-    let names_the_dead = world.witnesses.iter().any(by_witness) || (alone && run.nodes.values().any(by_itself));
+    let names_the_dead =
+        world.witnesses.iter().any(by_witness) || (alone && (is_in_doubt || run.nodes.values().any(by_itself)));
     // While the hanging one is heard nobody has to say that it waits.
     match (run.acknowledged, names_the_dead && (run.waits || run.hanging.is_some())) {
         (true, _) => Verdict::Acknowledges,

@@ -32,6 +32,7 @@ fn hello(member: u16) -> Hello {
         next_certificate: None,
         addresses: Vec::new(),
         dialled: String::new(),
+        started_ms: 0,
     }
 }
 

@@ -65,6 +65,10 @@ pub enum FindingCode {
     RecordsLost,
     /// Data that may exist nowhere else is in quarantine, and was not merged.
     RecordsUnmerged,
+    /// This node became active without proof that it had every acknowledged record.
+    PromotedUnproven,
+    /// A node of the pair runs on two machines.
+    NodeCloned,
     /// Backups have records that this server lacks.
     BackupLastCopy,
     /// A legal hold that was placed earlier is missing, as after a rollback.

@@ -1,4 +1,4 @@
-//! Findings from comparing the nodes: differences in policy, unmerged data, and a split brain after a forced recovery.
+//! Findings from comparing the nodes: differences in policy, unmerged data, clones, and what may follow a promotion or recovery by force.
 
 use holdfast_replication::{Group, PolicyDifference, number_list};
 
@@ -8,7 +8,7 @@ use super::finding::{Finding, FindingCode};
 pub(crate) fn findings(group: &Group) -> Vec<Finding> {
     let (lost, differing): (Vec<_>, Vec<_>) =
         group.policy_differences().into_iter().partition(|it| it.removed.is_some());
-    let mut found = Vec::new();
+    let mut found = of_pair(group);
     let rivals = group.rival_nodes();
     if !rivals.is_empty() {
         let text = format!(
@@ -44,6 +44,30 @@ pub(crate) fn findings(group: &Group) -> Vec<Finding> {
             list(of_node)
         );
         found.push(Finding::new(FindingCode::PolicyLeftBehind, text).about(of_node.iter().map(name)));
+    }
+    found
+}
+
+/// A promotion without proof, and clones.
+fn of_pair(group: &Group) -> Vec<Finding> {
+    let settings = group.settings();
+    let name = |node: u16| format!("{} ({node})", settings.member(node).map_or("", |member| &member.name));
+    let mut found = Vec::new();
+    if let (Some(since_ms), Some(other)) = (group.unproven_promotion_ms(), group.other_data().map(name)) {
+        let text = format!(
+            "This machine became active although {other} may have messages and changes that it lacks, such as a disabled account. \
+             Start {other}: they are merged. If it is permanently lost, check recent changes of accounts and access, then run \
+             `holdfast pair leave`."
+        );
+        found.push(Finding::new(FindingCode::PromotedUnproven, text).about([other]).since(Some(since_ms)));
+    }
+    let cloned: Vec<String> = group.cloned_nodes().into_iter().map(name).collect();
+    if !cloned.is_empty() {
+        let text = format!(
+            "Two machines run as {}, as after cloning a virtual machine. Stop the server on the copy, and empty its data directory.",
+            cloned.join(" and ")
+        );
+        found.push(Finding::new(FindingCode::NodeCloned, text).about(cloned));
     }
     found
 }

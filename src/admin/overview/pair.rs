@@ -16,7 +16,7 @@ pub(super) fn findings(pair: &PairStatus, now_ms: u64) -> Vec<Finding> {
         let text = "A switchover is in progress. Users are not affected, and no action is needed.";
         found.push(Finding::new(FindingCode::SwitchingOver, text));
     }
-    if pair.quarantine.iter().any(|tail| tail.to_propose.is_some()) {
+    if pair.condition == PairCondition::Merging(None) || pair.quarantine.iter().any(|tail| tail.to_propose.is_some()) {
         let text = "Messages that only the returning machine had are being recovered. No action is needed.";
         found.push(Finding::new(FindingCode::ProposingAgain, text));
     }
@@ -54,8 +54,10 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
     let (code, text) = match pair.condition {
         // A cluster has findings of its own.
         PairCondition::Alone | PairCondition::Protected(None) | PairCondition::Cluster(_) => return None,
+        // So have a merge and a clone.
+        PairCondition::Merging(None) | PairCondition::Cloned => return None,
         PairCondition::Stuck | PairCondition::StandsAside => return Some(disk_hangs()),
-        PairCondition::Protected(Some(why)) => return Some(no_failover(pair, why)),
+        PairCondition::Protected(Some(why)) | PairCondition::Merging(Some(why)) => return Some(no_failover(pair, why)),
         PairCondition::Exposed(why) => return Some(exposed(pair, why, now_ms)),
         PairCondition::CopyingFiles => return Some(copying_files(pair, now_ms)),
         PairCondition::NotTakenOver => {

@@ -199,6 +199,7 @@ fn every_condition_of_the_pair_has_its_finding() {
         (PairCondition::NoActive, FindingCode::NoActive),
         (PairCondition::NotTakenOver, FindingCode::NotTakenOver),
         (PairCondition::Isolated, FindingCode::Isolated),
+        (PairCondition::Merging(None), FindingCode::ProposingAgain),
         (PairCondition::Protected(Some(NotAutomatic::WitnessSilent)), FindingCode::WitnessSilent),
         (PairCondition::Protected(Some(NotAutomatic::SwitchedOff)), FindingCode::NoAutomaticFailover),
     ] {

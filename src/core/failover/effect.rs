@@ -97,8 +97,7 @@ pub enum Notice {
         unvoted: bool,
         /// By the operator's `promote --force`.
         forced: bool,
-        /// It could not know up to where the former active had acknowledged: it was started since, or its log was not
-        /// compared yet with that of the newest one.
+        /// Nothing proves that it holds all that the former active had acknowledged.
         blind: bool,
     },
     /// This node follows the active of this epoch.
@@ -150,7 +149,7 @@ pub enum Notice {
 /// Why a standby that hears nothing does not take over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum WaitingFor {
-    /// The pairing says Solo and names the other node: it may hold what this one lacks.
+    /// The other node may hold what this one lacks: the pairing says so, or this node's copy of it may be out of date.
     TheOther,
     /// Nobody can vote: neither the peer nor the witness answers.
     AVote,

@@ -7,6 +7,8 @@ use super::{Epoch, LogEnd, Member, Message, Settings, Timer};
 pub enum Input {
     /// The process has started; once, before everything else.
     Start,
+    /// The process did not run for a while, and has not heard the peer since: what it knows of the active may be out of date.
+    WasPaused,
     /// A timer fired. May come late, and once more after it was disarmed.
     Fired(Timer),
     /// A message of another member arrived.

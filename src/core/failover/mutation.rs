@@ -92,6 +92,12 @@ impl DataMember {
         }
     }
 
+    /// Whether it follows an active without a witness, and has no reason to doubt its copy of the record.
+    #[must_use]
+    pub const fn trusts_its_record(&self) -> bool {
+        self.is_informed()
+    }
+
     /// Whether it has asked for pre-votes and would count them.
     #[must_use]
     pub fn asks(&self) -> bool {

@@ -93,6 +93,7 @@ fn hello(invitation: &Invitation, applicant: &Applicant) -> Hello {
         next_certificate: None,
         addresses: Vec::new(),
         dialled: String::new(),
+        started_ms: 0,
     }
 }
 

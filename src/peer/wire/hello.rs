@@ -38,6 +38,8 @@ pub struct Hello {
     pub addresses: Vec<String>,
     /// The address at which it dials; empty in an answer.
     pub dialled: String,
+    /// When its process started, in Unix milliseconds, which tells a clone from the original; 0: a witness, or an older version.
+    pub started_ms: u64,
 }
 
 /// The accepting side's answer: the same of itself, and where its log begins and ends.
@@ -103,6 +105,8 @@ struct HelloProto {
     addresses: Vec<String>,
     #[prost(string, tag = "14")]
     dialled: String,
+    #[prost(uint64, tag = "15")]
+    started_ms: u64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -171,6 +175,7 @@ impl Hello {
             next_certificate: self.next_certificate.as_ref().map(|print| owned(print)),
             addresses: self.addresses.clone(),
             dialled: self.dialled.clone(),
+            started_ms: self.started_ms,
         }
     }
 
@@ -200,6 +205,7 @@ impl Hello {
                 .transpose()?,
             addresses: proto.addresses,
             dialled: proto.dialled,
+            started_ms: proto.started_ms,
         })
     }
 }

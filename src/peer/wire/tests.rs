@@ -102,6 +102,7 @@ fn hello(class: Class) -> Hello {
         next_certificate: None,
         addresses: Vec::new(),
         dialled: String::new(),
+        started_ms: 0,
     }
 }
 

@@ -133,6 +133,7 @@ impl DataMember {
         let first = !standby.following;
         *standby =
             Standby { following: true, asking: false, probing: false, told: standby.told.max(commit), ..*standby };
+        standby.informed = self.durable.witness.is_none();
         if first {
             // Another one is active: this one does not resume by itself any more.
             self.dirty |= self.durable.was_active;

@@ -3,7 +3,7 @@
 //! Nobody can tell a dead peer from a dead link. So both may be active in a partition; nothing is lost by that, the
 //! tails are merged. What is checked here only makes it rare.
 
-use super::{DataMember, Effect, Notice, Standby, State, Timer, WaitingFor};
+use super::{DataMember, Effect, Notice, PairingState, Standby, State, Timer, WaitingFor};
 use crate::failover::Mutation;
 use crate::failover::data::votes::Promotion;
 
@@ -24,6 +24,34 @@ impl DataMember {
     fn knows_enough(&self) -> bool {
         let State::Standby(standby) = &self.state else { return false };
         standby.following && standby.matched.min(self.log.index) >= standby.told
+    }
+
+    /// Whether it was active when it stopped, and its own record says that the other node could not take over.
+    fn resumes(&self) -> bool {
+        let durable = &self.durable;
+        let names_other = match durable.pairing.state {
+            PairingState::Solo { epoch, .. } => epoch.member() != self.me,
+            PairingState::Paired { .. } => durable.peer.is_some_and(|peer| durable.pairing.is_paired(self.me, peer)),
+        };
+        durable.was_active && durable.epoch.member() == self.me && !names_other
+    }
+
+    /// Whether its copy of the record is as fresh as the active's silence.
+    pub(in crate::failover) const fn is_informed(&self) -> bool {
+        matches!(self.state, State::Standby(Standby { informed: true, .. }))
+    }
+
+    /// The active may have gone on alone without this node hearing of it. Only its next heartbeat ends that doubt.
+    pub(super) const fn lose_touch(&mut self) {
+        if let State::Standby(standby) = &mut self.state {
+            standby.informed = false;
+        }
+    }
+
+    /// Whether it can show, without a vote, that it holds everything that was acknowledged.
+    pub(super) fn has_proof(&self) -> bool {
+        let is_paired = self.durable.peer.is_some_and(|peer| self.durable.pairing.is_paired(self.me, peer));
+        self.durable.witness.is_none() && (self.resumes() || is_paired && self.is_informed() && self.knows_enough())
     }
 
     pub(super) fn peer_is_silent(&mut self) {
@@ -59,14 +87,12 @@ impl DataMember {
         let (pairing, peer) = (self.durable.pairing, self.durable.peer?);
         let solo = pairing.state.is_solo_of(self.me);
         if self.durable.was_active {
-            // It resumes. That the peer went on alone meanwhile is possible only by somebody's word, if it is switched
-            // off.
             return (!self.settings.auto_promote && !solo).then_some(WaitingFor::TheOperator);
         }
         if !pairing.is_paired(self.me, peer) && self.mutation != Some(Mutation::PromotesBehindSolo) {
             return Some(WaitingFor::TheOther);
         }
-        // Long enough but not compared yet is no reason to wait for ever: then it is as blind as after a restart.
+        // Long enough but not compared yet is no reason to wait for ever: that promotion is blind.
         if standby.following && self.log.index < standby.told {
             return Some(WaitingFor::Records);
         }
@@ -82,7 +108,7 @@ impl DataMember {
     }
 
     pub(super) fn probed(&mut self, reference_answers: bool, peer_answers: bool) {
-        let blind = !self.knows_enough();
+        let blind = !self.has_proof();
         match &mut self.state {
             State::Standby(standby) => {
                 if std::mem::replace(&mut standby.probing, false) {
@@ -100,10 +126,15 @@ impl DataMember {
     }
 
     fn standby_probed(&mut self, answers: (bool, bool), blind: bool) {
+        if answers != (true, false) {
+            // The silence may be the fault of this side or of the link, while the active goes on.
+            self.lose_touch();
+        }
+        let may_be_behind = !self.is_informed() && !self.resumes();
         let why = match answers {
             (false, _) => Some(WaitingFor::Reference),
             (true, true) => Some(WaitingFor::PeerAlive),
-            (true, false) => self.reason_to_wait(),
+            (true, false) => self.reason_to_wait().or(may_be_behind.then_some(WaitingFor::TheOther)),
         };
         match why {
             Some(why) => self.wait_for(why),

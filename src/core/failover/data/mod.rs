@@ -77,7 +77,7 @@ pub(super) struct Standby {
     rebuilding: bool,
     /// Without a witness: has asked whether the reference and the peer answer, to promote itself.
     probing: bool,
-    /// Without a witness: it has heard up to where the active had committed, since it began to follow it.
+    /// Without a witness: it has heard the active's record, and nothing suggests that the active has gone on unheard.
     informed: bool,
 }
 
@@ -223,6 +223,7 @@ impl DataMember {
             _ if self.durable.removed => {}
             Input::Leave => self.leave(),
             Input::Start => self.start(),
+            Input::WasPaused => self.lose_touch(),
             Input::Fired(timer) => self.fired(timer),
             Input::Received { from, message } => self.received(from, message),
             Input::Written { index } => self.written(index),

@@ -160,8 +160,7 @@ impl DataMember {
     }
 
     pub(super) fn force_promotion(&mut self) {
-        let following = matches!(self.state, State::Standby(Standby { following: true, .. }));
-        self.take_over(Promotion { unvoted: true, forced: true, blind: !following, peer_gone: true });
+        self.take_over(Promotion { unvoted: true, forced: true, blind: !self.has_proof(), peer_gone: true });
     }
 
     fn promote(&mut self, how: Promotion) {

@@ -34,6 +34,7 @@ fn a_standby_takes_over_after_all_checks() {
     node.fire(Timer::PromoteAfter);
     assert_eq!(notices(&node.step(probed(true, true))), [Notice::Waiting(WaitingFor::PeerAlive)]);
     assert_eq!(node.step(probed(true, false)), [], "nobody asked");
+    node.beat(A, 5, paired(1, A));
     node.fire(Timer::PromoteAfter);
     let effects = node.step(probed(true, false));
     let epoch = Epoch::new(2, B);
@@ -68,19 +69,59 @@ fn a_standby_that_was_not_compared_yet_is_blind() {
     assert!(matches!(told[0], Notice::Promoted { blind: true, unvoted: true, .. }));
 }
 
+/// What a node says when its peer is silent and nothing answers but the reference.
+fn after_silence(node: &mut Node) -> Vec<Notice> {
+    let mut effects = node.fire(Timer::PromoteAfter);
+    effects.extend(node.step(probed(true, false)));
+    notices(&effects)
+}
+
+const WAITS: [Notice; 1] = [Notice::Waiting(WaitingFor::TheOther)];
+
 #[test]
-fn a_restarted_standby_waits_twice_as_long_and_says_that_it_cannot_know() {
-    let durable = Durable { epoch: Epoch::new(1, A), pairing: paired(1, A), peer: Some(A), ..Durable::default() };
-    let mut member = DataMember::new(B, durable, log(1, A, 5), settings());
-    let after_ms = settings().promote_after_ms;
-    assert!(member.step(Input::Start, 0).contains(&Effect::Arm { timer: Timer::PromoteAfter, after_ms: 2 * after_ms }));
-    let mut node = Node { member, now_ms: 0 };
-    node.fire(Timer::PromoteAfter);
-    let told = notices(&node.step(probed(true, false)));
-    assert!(matches!(told[0], Notice::Promoted { blind: true, unvoted: true, .. }));
-    let was = Durable { was_active: true, ..durable };
-    let mut member = DataMember::new(B, was, log(1, A, 5), settings());
-    assert!(member.step(Input::Start, 0).contains(&Effect::Arm { timer: Timer::PromoteAfter, after_ms }));
+fn a_restarted_node_waits_unless_its_own_record_names_it_alone() {
+    let (own, other) = (Epoch::new(1, B), Epoch::new(2, A));
+    let started = |epoch, pairing, was_active| {
+        let durable = Durable { epoch, pairing, was_active, peer: Some(A), ..Durable::default() };
+        Node::with(B, durable, (log(1, B, 5), settings()))
+    };
+    for mut node in [
+        started(other, paired(1, A), false),
+        started(own, Pairing { active: B, state: PairingState::Paired { standby: A }, ..paired(1, A) }, true),
+        started(other, solo(3, own), true),
+        started(Epoch::new(3, B), solo(3, other), true),
+    ] {
+        assert_eq!(after_silence(&mut node), WAITS);
+        let forced = notices(&node.step(Input::Ordered(Order::ForcePromote)));
+        assert!(matches!(forced[0], Notice::Promoted { forced: true, blind: true, .. }));
+    }
+    let resumed = after_silence(&mut started(own, solo(3, own), true));
+    assert!(matches!(resumed[0], Notice::Promoted { unvoted: true, blind: false, .. }));
+}
+
+#[test]
+fn a_standby_that_was_cut_off_or_paused_waits_until_it_hears_the_active() {
+    for doubt in [probed(false, false), probed(true, true), Input::WasPaused] {
+        let mut node = standby(Pairing::default());
+        node.beat(A, 5, paired(1, A));
+        node.equal(5);
+        node.fire(Timer::PromoteAfter);
+        node.step(doubt);
+        assert_eq!(after_silence(&mut node), WAITS, "{doubt:?}");
+        node.beat(A, 5, paired(1, A));
+        assert!(matches!(after_silence(&mut node)[0], Notice::Promoted { blind: false, .. }), "{doubt:?}");
+    }
+}
+
+#[test]
+fn a_forced_promotion_is_blind_unless_the_standby_was_in_sync() {
+    for (pairing, expected) in [(paired(1, A), false), (solo(2, Epoch::new(1, A)), true)] {
+        let mut node = standby(Pairing::default());
+        node.beat(A, 5, pairing);
+        node.equal(5);
+        let told = notices(&node.step(Input::Ordered(Order::ForcePromote)));
+        assert!(matches!(told[0], Notice::Promoted { blind, .. } if blind == expected), "{pairing:?}");
+    }
 }
 
 #[test]

@@ -40,6 +40,7 @@ fn own_hello(member: Member, class: Class) -> Hello {
         next_certificate: None,
         addresses: Vec::new(),
         dialled: String::new(),
+        started_ms: 0,
     }
 }
 

@@ -6,6 +6,11 @@ import { sentence } from "../cluster/status";
 import type { Overview } from "./calls";
 import { Lasts } from "./Lasts";
 
+function whyUnprotected({ findings }: Overview) {
+  const has = (wanted: string) => findings.some(({ code }) => code === wanted);
+  return has("copying_files") ? "copying_files" : has("node_cloned") ? "cloned" : "exposed";
+}
+
 export function Protection({ overview }: { overview: Overview }) {
   const { t } = useTranslation();
   const how = !overview.has_standby
@@ -13,9 +18,7 @@ export function Protection({ overview }: { overview: Overview }) {
     : overview.files.lost > 0 && overview.exposed_since_ms === null
       ? "files_lost"
       : !overview.protected
-        ? overview.findings.some(({ code }) => code === "copying_files")
-          ? "copying_files"
-          : "exposed"
+        ? whyUnprotected(overview)
         : overview.automatic_failover
           ? "automatic"
           : "by_hand";

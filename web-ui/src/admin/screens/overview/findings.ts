@@ -46,6 +46,8 @@ export const FINDINGS: Record<string, ActName> = {
   disk_hangs: "support",
   records_lost: "backups",
   records_unmerged: "pair",
+  promoted_unproven: "pair",
+  node_cloned: "pair",
   backup_last_copy: "stored_backups",
   hold_lost: "holds",
   backups_vanished: "stored_backups",

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { PairStatus } from "./calls";
-import { COPYING_FILES, judge, lastCopies } from "./judge";
+import { CLONED, COPYING_FILES, judge, lastCopies, MERGING } from "./judge";
 
 const server = (file: string) =>
   readFileSync(join(import.meta.dirname, "../../../../../src/replication", file), "utf8");
@@ -30,6 +30,13 @@ test("a pair copies files only while the standby has all messages and takes more
   expect(judge(status({ summary: "exposed: a is active and alone holds the latest records" }))).toBe("filling");
   expect(judge(status({ peer_takes_records: false }))).toBe("exposed");
   expect(judge(status({}, 60_000))).toBe("exposed");
+});
+
+test("a merge and a clone are told by the server's summary", () => {
+  for (const [summary, condition] of Object.entries({ [MERGING]: "merging", [CLONED]: "cloned" })) {
+    expect(server("report.rs")).toContain(summary);
+    expect(judge(status({ summary }))).toBe(condition);
+  }
 });
 
 test("the number of last copies is that of the refusal, else that of the status", () => {

@@ -29,6 +29,10 @@ export const CONDITIONS = {
   filling: "work",
   /** Both have all messages, and not yet all files. */
   copying_files: "work",
+  /** What only one of them had is being merged. */
+  merging: "work",
+  /** One of them runs on two machines. */
+  cloned: "bad",
   /** The standby is gone or takes nothing. */
   exposed: "warn",
 } as const satisfies Record<string, Tone>;
@@ -52,6 +56,9 @@ export const standby = (status: PairStatus) =>
 
 /** What the summary says when only files are left to copy. */
 export const COPYING_FILES = "all messages but not yet all files";
+/** What it says during a merge, and of a clone. */
+export const MERGING = "only one node has are not merged yet";
+export const CLONED = "two machines run as the same node";
 
 export function judge(status: PairStatus): Condition {
   const second = other(status);
@@ -67,6 +74,8 @@ export function judge(status: PairStatus): Condition {
   if (status.protected && status.files.lost > 0) return "files_lost";
   if (status.protected) return status.automatic_failover ? "protected" : "unready";
   if (!isHeard(second) || !status.peer_takes_records) return "exposed";
+  if (status.summary.includes(CLONED)) return "cloned";
+  if (status.summary.includes(MERGING)) return "merging";
   return status.summary.includes(COPYING_FILES) ? "copying_files" : "filling";
 }
 
@@ -78,6 +87,8 @@ export const WORKS: ReadonlySet<Condition> = new Set([
   "files_lost",
   "filling",
   "copying_files",
+  "merging",
+  "cloned",
   "exposed",
 ]);
 

@@ -1,0 +1,64 @@
+//! Whether a node of the pair still has a diverged tail to merge. Until it has, only that node has those records.
+
+use holdfast_core::failover::{Epoch, Member, Status};
+use holdfast_store::last_copy::{self, Evidence};
+use parking_lot::Mutex;
+
+use crate::desk::DeskError;
+use crate::quarantine;
+use crate::service::Group;
+
+pub(super) const MERGING_PATH: &str = "/node/merging";
+
+/// What the other node has answered last, and under which epoch and version of the pairing. A tail appears only before its node
+/// catches up, so "none" holds until one of the two changes.
+#[derive(Default)]
+pub(super) struct PeerTail(Mutex<Option<Answer>>);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Answer {
+    peer: Member,
+    pairing: (Epoch, u64),
+    has_tail: bool,
+}
+
+impl PeerTail {
+    /// Whether the present peer had one when it answered last.
+    fn was_reported(&self, status: &Status) -> bool {
+        self.0.lock().is_some_and(|last| last.has_tail && status.peer.is_some_and(|peer| peer.member == last.peer))
+    }
+}
+
+impl Group {
+    /// Whether this node has a tail that is not merged yet.
+    pub(super) fn has_tail(&self) -> bool {
+        quarantine::unsalvaged(&self.context.place.data).map_or(true, |tails| !tails.is_empty())
+    }
+
+    /// Refuses to remove the other node while it may have acknowledged records that this one lacks, unless an admin has accepted that.
+    pub(super) async fn refuse_to_drop_records(&self) -> Result<(), DeskError> {
+        let Some(status) = self.driver().status().await else { return Ok(()) };
+        let has_tail = self.peer_may_have_tail(&status).await || self.context.peer_tail.was_reported(&status);
+        let may_have_more = has_tail || self.context.unproven.is_unconfirmed();
+        last_copy::guard("the other node", Evidence::Compared { without_copy: may_have_more.into() }).map_err(|_| {
+            let text = "the other data node may have records that this one lacks: start it and wait until `holdfast status` says \
+                        protected; if it is lost for good, `holdfast pair leave --force` removes it without them";
+            DeskError::new("pair_refused", text)
+        })
+    }
+
+    /// Whether the other node has one, or is heard and does not say. An older version is not asked.
+    pub(super) async fn peer_may_have_tail(&self, status: &Status) -> bool {
+        let Some(peer) = status.peer.map(|peer| peer.member).filter(|_| status.protected) else { return false };
+        let none = Answer { peer, pairing: (status.epoch, status.pairing.version), has_tail: false };
+        let (last, is_identified) = (&self.context.peer_tail, self.context.clones.is_identified(peer));
+        if !is_identified || *last.0.lock() == Some(none) {
+            return false;
+        }
+        let answer = self.ask_node::<bool>(peer, MERGING_PATH).await;
+        if let Some(has_tail) = answer {
+            *last.0.lock() = Some(Answer { has_tail, ..none });
+        }
+        answer.unwrap_or_else(|| self.context.is_reached(peer) || last.was_reported(status))
+    }
+}
