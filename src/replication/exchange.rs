@@ -170,9 +170,9 @@ impl Group {
         loop {
             let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));
             self.exchange_reports().await;
-            if let Some(status) = self.driver().latest() {
+            if self.other_data().is_some() {
                 // So that it is known when that node fails before anybody has asked for the status.
-                self.peer_may_have_tail(&status).await;
+                self.status_with_tail().await;
             }
             while Instant::now() < due && self.reached_peers() == reached {
                 sleep(Duration::from_millis(NODE_EXCHANGE_LOOK_MS)).await;

@@ -37,8 +37,8 @@ impl Group {
 
     /// Refuses to remove the other node while it may have acknowledged records that this one lacks, unless an admin has accepted that.
     pub(super) async fn refuse_to_drop_records(&self) -> Result<(), DeskError> {
-        let Some(status) = self.driver().status().await else { return Ok(()) };
-        let has_tail = self.peer_may_have_tail(&status).await || self.context.peer_tail.was_reported(&status);
+        let Some(status) = self.status_with_tail().await else { return Ok(()) };
+        let has_tail = self.peer_may_have_tail(&status) || self.context.peer_tail.was_reported(&status);
         let may_have_more = has_tail || self.context.unproven.is_unconfirmed();
         last_copy::guard("the other node", Evidence::Compared { without_copy: may_have_more.into() }).map_err(|_| {
             let text = "the other data node may have records that this one lacks: start it and wait until `holdfast status` says \
@@ -47,18 +47,28 @@ impl Group {
         })
     }
 
-    /// Whether the other node has one, or is heard and does not say. An older version is not asked.
-    pub(super) async fn peer_may_have_tail(&self, status: &Status) -> bool {
-        let Some(peer) = status.peer.map(|peer| peer.member).filter(|_| status.protected) else { return false };
+    /// The protocol's status, after the other node was asked for its tail if that is due.
+    pub(super) async fn status_with_tail(&self) -> Option<Status> {
+        let status = self.driver().status().await?;
+        let Some(none) = self.awaited_answer(&status) else { return Some(status) };
+        if let Some(has_tail) = self.ask_node::<bool>(none.peer, MERGING_PATH).await {
+            *self.context.peer_tail.0.lock() = Some(Answer { has_tail, ..none });
+        }
+        self.driver().status().await
+    }
+
+    /// Whether the other node has a tail, or is heard and has not said.
+    pub(super) fn peer_may_have_tail(&self, status: &Status) -> bool {
+        let is_possible =
+            |none: Answer| self.context.is_reached(none.peer) || self.context.peer_tail.was_reported(status);
+        self.awaited_answer(status).is_some_and(is_possible)
+    }
+
+    /// The answer that is still needed to call the pair protected. An older version is not asked.
+    fn awaited_answer(&self, status: &Status) -> Option<Answer> {
+        let peer = status.peer?.member;
         let none = Answer { peer, pairing: (status.epoch, status.pairing.version), has_tail: false };
-        let (last, is_identified) = (&self.context.peer_tail, self.context.clones.is_identified(peer));
-        if !is_identified || *last.0.lock() == Some(none) {
-            return false;
-        }
-        let answer = self.ask_node::<bool>(peer, MERGING_PATH).await;
-        if let Some(has_tail) = answer {
-            *last.0.lock() = Some(Answer { has_tail, ..none });
-        }
-        answer.unwrap_or_else(|| self.context.is_reached(peer) || last.was_reported(status))
+        let is_due = status.protected && self.context.clones.is_identified(peer);
+        (is_due && *self.context.peer_tail.0.lock() != Some(none)).then_some(none)
     }
 }

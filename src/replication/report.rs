@@ -190,7 +190,7 @@ impl Group {
     }
 
     async fn pair_status(&self) -> Option<PairStatus> {
-        let status = self.driver().status().await?;
+        let status = self.status_with_tail().await?;
         let context = &self.context;
         let settings = context.settings.latest();
         let now = now_ms();
@@ -201,8 +201,9 @@ impl Group {
         let ends = validity
             .and_then(|validity| validity.warning(seconds))
             .or_else(|| context.tls.get()?.witness_warning(seconds));
+        // Before the files, of which a merge adds more.
+        let is_merging = self.peer_may_have_tail(&status) || self.has_tail();
         let (files, files_since_ms) = self.files_of(&status);
-        let is_merging = self.peer_may_have_tail(&status).await || self.has_tail();
         let is_cloned = !self.cloned_nodes().is_empty();
         let condition = match self.condition(&status, &settings) {
             PairCondition::Protected(_) if is_cloned => PairCondition::Cloned,
