@@ -42,7 +42,7 @@ enum PairCommand {
     Join(JoinArgs),
     /// Remove the other node, or a member by number; run this on the active node
     Leave(LeaveArgs),
-    /// Change the pair's shared settings: automatic promotion, reference address, timings
+    /// Change the pair's shared settings: automatic promotion, reference address, virtual IP address, timings
     Set(SetArgs),
     /// Renew this data node's pair certificate now; it renews automatically a year before expiry
     Renew,
@@ -88,6 +88,9 @@ struct SetArgs {
     /// HOST:PORT of an always-on host, such as the gateway; "" for none
     #[arg(long, value_name = "HOST:PORT")]
     reference: Option<String>,
+    /// An unused IP address that follows the active node; "" for none
+    #[arg(long, value_name = "ADDRESS")]
+    virtual_ip: Option<String>,
     /// Heartbeat interval in milliseconds
     #[arg(long, value_name = "MS")]
     heartbeat_ms: Option<u32>,
@@ -205,6 +208,7 @@ fn change(global: &Global, args: &SetArgs, output: &Output) -> Result<(), CliErr
     };
     set("auto_promote", args.auto_promote.map(Value::from));
     set("reference", args.reference.clone().map(Value::from));
+    set("virtual_ip", args.virtual_ip.clone().map(Value::from));
     for (key, value) in [
         ("heartbeat_ms", args.heartbeat_ms),
         ("fail_after_ms", args.fail_after_ms),

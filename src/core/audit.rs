@@ -238,7 +238,7 @@ pub(crate) fn pair(row: &rows::Pair) -> Json {
         })
     };
     let timings = row.timings.unwrap_or(TIMINGS_DEFAULT);
-    json!({
+    let mut shown = json!({
         "version": row.version, "members": row.members.iter().map(member).collect::<Vec<_>>(), "retired": row.retired,
         "auto_promote": row.auto_promote, "reference": (!row.reference.is_empty()).then_some(&row.reference),
         "timings": {
@@ -247,7 +247,12 @@ pub(crate) fn pair(row: &rows::Pair) -> Json {
             "promote_after_ms": timings.promote_after_ms,
         },
         "level": super::pair::level_of(row), "level_held": row.level_held,
-    })
+    });
+    // Only if set: the records of earlier releases must replay to the same bytes.
+    if let Some(fields) = shown.as_object_mut().filter(|_| !row.virtual_ip.is_empty()) {
+        fields.insert("virtual_ip".to_owned(), json!(row.virtual_ip));
+    }
+    shown
 }
 
 fn backup_place(place: &BackupPlace) -> Json {

@@ -555,6 +555,9 @@ pub struct UpdatePair {
     /// Commands above this level are not used although all members understand them; absent: all are.
     #[prost(uint32, optional, tag = "6")]
     pub level_held: Option<u32>,
+    /// The IP address that follows the active node, or empty.
+    #[prost(string, tag = "7")]
+    pub virtual_ip: String,
 }
 
 /// Note what happened to the pair, for the audit trail.

@@ -281,6 +281,7 @@ fn pair() -> rows::Pair {
         reference: "192.0.2.254:443".to_owned(),
         timings: Some(timings),
         level_held: Some(2),
+        virtual_ip: String::new(),
     }
 }
 

@@ -43,6 +43,7 @@ impl Checkup {
         let hooks = [("on_active", &self.on_active), ("on_standby", &self.on_standby)];
         let mut checks: Vec<Check> =
             hooks.into_iter().filter_map(|(name, line)| Some(check_hook(name, line.as_deref()?))).collect();
+        checks.extend(super::virtual_ip::read_alarms(&self.data).as_deref().map(check_virtual_ip));
         let dir = self.data.join("pair");
         let pki = match PairPki::load(&dir) {
             Ok(None) => return Ok(checks),
@@ -201,6 +202,16 @@ fn check_cluster(pair_dir: &Path, responding: usize, nodes: usize) -> Check {
         }
         Ok(_) => Check::ok(NAME, found),
     }
+}
+
+/// What the running server knows of the virtual IP address and of failing hooks. Never a failure: an update must not be refused for it.
+fn check_virtual_ip(alarms: &[crate::AddressAlarm]) -> Check {
+    const NAME: &str = "pair_virtual_ip";
+    if alarms.is_empty() {
+        return Check::ok(NAME, "every data node that reports on the address can keep it");
+    }
+    let found: Vec<&str> = alarms.iter().map(|alarm| alarm.text.as_str()).collect();
+    Check::warn(NAME, found.join("; "), "Correct it on the node that is named. The server tries again by itself.")
 }
 
 /// Whether a hook can run, and is only what its owner wants.

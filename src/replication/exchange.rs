@@ -21,6 +21,7 @@ use crate::keepers::Counters;
 use crate::limits::{NODE_EXCHANGE_LOOK_MS, NODE_EXCHANGE_MS, PEER_SURVEY_MS_MAX, SPLIT_SHOWN_MS};
 use crate::policy::{Policies, PolicyStore};
 use crate::service::Group;
+use crate::virtual_ip::{AddressReport, VirtualIp};
 use crate::wire::Question;
 
 const REPORT_PATH: &str = "/node/report";
@@ -49,6 +50,7 @@ struct NodeReport {
     /// The certificate of the built-in CA.
     ca_pem: String,
     scrub: Option<NodeScrub>,
+    virtual_ip: Option<AddressReport>,
 }
 
 /// This node's side of the exchange.
@@ -57,6 +59,7 @@ pub(crate) struct Exchange {
     /// When each starting node last announced progress.
     pub(crate) start_progress_ms: Mutex<BTreeMap<Member, u64>>,
     pub(crate) policies: PolicyStore,
+    pub(crate) virtual_ip: VirtualIp,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
@@ -72,6 +75,11 @@ impl Exchange {
             tracing::error!(?nodes, "split brain: these nodes run as a separate cluster since a forced recovery");
         }
         *self.rivals.lock() = Some((Instant::now(), nodes));
+    }
+
+    /// What the nodes that respond have reported of their virtual IP addresses and hooks. An older version reports nothing.
+    pub(crate) fn address_reports(&self) -> Vec<(Member, AddressReport)> {
+        self.reports.lock().iter().filter_map(|(node, report)| Some((*node, report.virtual_ip.clone()?))).collect()
     }
 
     fn adopt_renewed_ca(&self, now_unix_seconds: i64) {
@@ -110,6 +118,7 @@ impl Group {
                     unmerged,
                     ca_pem,
                     scrub,
+                    virtual_ip: Some(exchange.virtual_ip.report.lock().clone()),
                 })
                 .ok()
             }
@@ -163,6 +172,7 @@ impl Group {
             self.context.exchange.tls.get_or_init(|| tls.clone());
         }
         self.context.exchange.policies.configure(config);
+        self.context.exchange.virtual_ip.configure(config);
         loop {
             let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));
             self.exchange_reports().await;

@@ -5,9 +5,10 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use holdfast_store::node::Role;
+use parking_lot::Mutex;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::limits;
 
@@ -22,26 +23,73 @@ pub struct Hooks {
     pub timeout: Duration,
 }
 
+/// What became of the latest hook.
+#[derive(Default)]
+pub(crate) struct HookState {
+    /// The role, and the result of its hook; `None` until the first run for that role has ended.
+    latest: Mutex<Option<(Role, Result<(), String>)>>,
+    repeat: Notify,
+}
+
+impl HookState {
+    pub(crate) fn has_succeeded(&self, role: Role) -> bool {
+        *self.latest.lock() == Some((role, Ok(())))
+    }
+
+    /// Why it failed, without its arguments and output, which may have secrets.
+    pub(crate) fn failure(&self) -> Option<String> {
+        self.latest.lock().clone()?.1.err()
+    }
+
+    /// Has a hook that succeeded run again soon.
+    pub(crate) fn repeat(&self) {
+        self.repeat.notify_waiters();
+    }
+}
+
 impl Hooks {
-    /// Runs the fitting program at the start and after every change, until `roles` ends. A role that came and went while a
-    /// program ran is left out: what counts is that the last one to run fits the role.
-    pub async fn run(self, mut roles: watch::Receiver<Role>, epoch: impl Fn() -> u64) {
+    /// Runs the fitting program at the start and after every change, until `roles` ends, and repeats one that fails. A role that came and
+    /// went while a program ran is left out: what counts is that the last one to run fits the role.
+    pub async fn run(self, roles: watch::Receiver<Role>, epoch: impl Fn() -> u64) {
+        self.run_with(roles, epoch, &HookState::default()).await;
+    }
+
+    /// The same, with the results in `state`.
+    pub(crate) async fn run_with(&self, mut roles: watch::Receiver<Role>, epoch: impl Fn() -> u64, state: &HookState) {
+        let mut pause_ms = limits::HOOK_RETRY_MS_MIN;
         loop {
             let role = *roles.borrow_and_update();
             let program = if role == Role::Active { &self.on_active } else { &self.on_standby };
-            if let Some(line) = program {
-                self.call(line, role, epoch()).await;
-            }
-            if roles.changed().await.is_err() {
-                return;
+            let result = match program {
+                Some(line) => self.call(line, role, epoch()).await,
+                None => Ok(()),
+            };
+            let has_failed = result.is_err();
+            *state.latest.lock() = Some((role, result));
+            let again = async {
+                if !has_failed {
+                    state.repeat.notified().await;
+                }
+                tokio::time::sleep(Duration::from_millis(pause_ms)).await;
+            };
+            tokio::select! {
+                biased;
+                changed = roles.changed() => {
+                    if changed.is_err() {
+                        return;
+                    }
+                    *state.latest.lock() = None;
+                    pause_ms = limits::HOOK_RETRY_MS_MIN;
+                }
+                () = again => pause_ms = (pause_ms * 2).min(limits::HOOK_RETRY_MS_MAX),
             }
         }
     }
 
     /// Runs one program to its end or to the timeout, and writes what became of it to the log.
-    async fn call(&self, line: &str, role: Role, epoch: u64) {
+    async fn call(&self, line: &str, role: Role, epoch: u64) -> Result<(), String> {
         let mut words = line.split_whitespace();
-        let Some(program) = words.next() else { return };
+        let Some(program) = words.next() else { return Ok(()) };
         let name = if role == Role::Active { "active" } else { "standby" };
         let mut command = Command::new(program);
         command
@@ -56,7 +104,7 @@ impl Hooks {
             Ok(child) => child,
             Err(error) => {
                 tracing::error!(hook = line, %error, "the hook cannot be started; check the path in pair.on_{name}");
-                return;
+                return Err(format!("the hook pair.on_{name} cannot be started: {error}"));
             }
         };
         let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
@@ -64,21 +112,26 @@ impl Hooks {
             let (out, err) = tokio::join!(first_bytes(stdout), first_bytes(stderr));
             (child.wait().await, format!("{out}{err}"))
         };
-        match tokio::time::timeout(self.timeout, finished).await {
+        let why = match tokio::time::timeout(self.timeout, finished).await {
             Ok((Ok(status), output)) if status.success() => {
                 tracing::info!(hook = line, role = name, output = output.trim(), "the hook ran");
+                return Ok(());
             }
             Ok((Ok(status), output)) => {
                 tracing::error!(hook = line, role = name, %status, output = output.trim(), "the hook failed");
+                status.to_string()
             }
-            Ok((Err(error), _)) => tracing::error!(hook = line, role = name, %error, "the hook was lost"),
-            Err(_) => tracing::error!(
-                hook = line,
-                role = name,
-                seconds = self.timeout.as_secs(),
-                "the hook took too long and was ended"
-            ),
-        }
+            Ok((Err(error), _)) => {
+                tracing::error!(hook = line, role = name, %error, "the hook was lost");
+                error.to_string()
+            }
+            Err(_) => {
+                let seconds = self.timeout.as_secs();
+                tracing::error!(hook = line, role = name, seconds, "the hook took too long and was ended");
+                format!("no result within {seconds} s")
+            }
+        };
+        Err(format!("the hook pair.on_{name} failed ({why})"))
     }
 }
 
@@ -125,7 +178,7 @@ mod tests {
     async fn the_program_that_fits_the_role_runs_with_its_arguments() {
         let dir = tempfile::tempdir().unwrap();
         let told = dir.path().join("told");
-        let hook = script(dir.path(), "echo \"$1 $HOLDFAST_ROLE $HOLDFAST_EPOCH\" >> \"$2\"; exit 3");
+        let hook = script(dir.path(), "echo \"$1 $HOLDFAST_ROLE $HOLDFAST_EPOCH\" >> \"$2\"");
         let hooks = Hooks {
             on_active: Some(format!("{hook} add {}", told.display())),
             on_standby: Some(format!("{hook} remove {}", told.display())),
@@ -140,6 +193,29 @@ mod tests {
         until(&told, "remove standby 7\nadd active 7\nremove standby 7\n").await;
         drop(roles);
         running.await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn a_failed_one_is_reported_and_repeated_until_it_succeeds() {
+        let dir = tempfile::tempdir().unwrap();
+        let repaired = dir.path().join("repaired");
+        let on_active = Some(format!("test -e {}", repaired.display()));
+        let hooks = Hooks { on_active, on_standby: None, timeout: Duration::from_secs(60) };
+        let (state, (roles, watched)) = (HookState::default(), watch::channel(Role::Active));
+        let checks = async {
+            while state.failure().is_none() {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+            assert_eq!(state.failure().unwrap(), "the hook pair.on_active failed (exit status: 1)");
+            std::fs::write(&repaired, "").unwrap();
+            while !state.has_succeeded(Role::Active) {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+            assert_eq!(state.failure(), None);
+            drop(roles);
+        };
+        let both = async { tokio::join!(hooks.run_with(watched, || 1, &state), checks) };
+        tokio::time::timeout(Duration::from_secs(60), both).await.unwrap();
     }
 
     #[tokio::test]

@@ -62,6 +62,7 @@ mod snapshot_source;
 mod soundness;
 mod tunnel;
 mod uploads;
+mod virtual_ip;
 mod watched;
 mod watcher;
 mod witness;
@@ -83,6 +84,7 @@ pub use holdfast_peer::{invite, link, net, pki, wire};
 pub use invitations::{InvitedRole, NodeInvitation, NodeInvitationList};
 pub use policy::{PolicyDifference, adopt_policy, restore_policy};
 pub use pulse::DISK_HANGS;
+pub use virtual_ip::{AddressAlarm, AddressAlarmKind, VirtualIpNode, VirtualIpState};
 
 /// Gives a data node that has just joined, with its files in `pair_dir`, an empty memory of votes.
 ///

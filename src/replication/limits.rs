@@ -32,6 +32,10 @@ pub const PAIR_RENEW_WARN_SECONDS: u64 = 86_400;
 
 /// Bytes of a hook's output that go into the log.
 pub const HOOK_OUTPUT_BYTES_MAX: usize = 4_096;
+/// The pause before a hook is first repeated, in milliseconds. It doubles each time.
+pub const HOOK_RETRY_MS_MIN: u64 = 1_000;
+/// The longest such pause, in milliseconds: each failure is a line in the log.
+pub const HOOK_RETRY_MS_MAX: u64 = 15_000;
 /// How long a reference address or a peer may take to answer a probe, in milliseconds: well below `promote_after`. For a
 /// peer the time that its packets take comes on top.
 pub const PROBE_MS: u64 = 800;

@@ -49,7 +49,8 @@ impl PeerPort {
 
 /// Whether an address is one of this machine's. A name may be: whoever keeps it keeps it true.
 fn is_here(address: &str) -> bool {
-    address.parse::<SocketAddr>().map_or(true, |address| UdpSocket::bind((address.ip(), 0)).is_ok())
+    let is_own = |ip| !holdfast_base::address::virtual_addresses().contains(&ip) && UdpSocket::bind((ip, 0)).is_ok();
+    address.parse::<SocketAddr>().map_or(true, |address| is_own(address.ip()))
 }
 
 #[cfg(test)]

@@ -285,13 +285,11 @@ impl PairRuntime {
     /// Runs until the handle's `end`, or until the process has to start again.
     pub async fn run(self) {
         let (context, node) = (self.context.clone(), self.handler.node.clone());
-        let epoch = {
-            let node = node.clone();
-            move || node.epoch()
-        };
         let mut tasks = tokio::task::JoinSet::new();
         let (leads, roles) = watch::channel(Role::Standby);
-        tasks.spawn(self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch));
+        let roles = if node.is_clustered() { roles } else { node.watch_role() };
+        tasks.spawn(super::virtual_ip::keep(context.clone(), node.clone(), self.hooks, roles));
+        tasks.spawn(super::virtual_ip::write_alarms(self.handler.group.clone()));
         tasks.spawn(salvage::keep_sending(context.clone(), node.clone()));
         tasks.spawn(super::soundness::watch_quarantine(context.clone(), node.clone()));
         tasks.spawn(renewal::keep_valid(context.clone(), node.clone()));

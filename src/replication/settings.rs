@@ -140,6 +140,7 @@ impl PairSettings {
             reference: self.0.reference.clone(),
             timings: Some(self.timings()),
             level_held: self.0.level_held,
+            virtual_ip: self.0.virtual_ip.clone(),
         }
     }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use holdfast_admin::AdminState;
 use holdfast_api::App;
-use holdfast_base::address::{Home, WebAddress, home_of, same_home};
+use holdfast_base::address::{Home, WebAddress, home_of, is_virtual, same_home, virtual_addresses};
 use holdfast_base::clock::now_seconds;
 use holdfast_base::ops::durable_file::write_private;
 
@@ -50,14 +50,14 @@ pub(super) fn write(app: &AdminState) -> Vec<String> {
 pub(super) async fn keep_true(app: AdminState, mut written: Vec<String>) {
     let mut second = tokio::time::interval(Duration::from_secs(1));
     second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    let (mut known, mut ticks) = (String::new(), 0_u64);
+    let (mut known, mut ticks) = (<(String, Vec<std::net::IpAddr>)>::default(), 0_u64);
     loop {
         second.tick().await;
         ticks += 1;
-        let said = app.said_url();
+        let said = (app.said_url(), virtual_addresses());
         let has_moved = ticks.is_multiple_of(ADDRESSES_COMPARE_SECONDS) && app.reach.urls() != written;
         if said != known || has_moved || ticks.is_multiple_of(ADDRESSES_LOOK_SECONDS) {
-            refresh(&app, &said, &mut written).await;
+            refresh(&app, &said.0, &mut written).await;
             known = said;
         }
     }
@@ -65,6 +65,7 @@ pub(super) async fn keep_true(app: AdminState, mut written: Vec<String>) {
 
 async fn refresh(app: &AdminState, said: &str, written: &mut Vec<String>) {
     match said.parse::<WebAddress>() {
+        Ok(said) if is_virtual(&said).await => app.reach.set_shared(said),
         // Every node of a cluster serves, so the address is all of theirs.
         Ok(said) if app.node.is_clustered() && home_of(&said).await != Home::Here => app.reach.set_shared(said),
         Ok(said) if !is_of_other(app, &said).await => app.reach.set_said(Some(said)),

@@ -64,6 +64,7 @@ impl Service {
     /// [`ServiceError`], with what to do about it.
     pub(crate) async fn open(options: ServiceOptions) -> Result<Self, ServiceError> {
         let data = options.dir.root().to_owned();
+        options.pair.hooks.declare_virtual_ip();
         let opened = tokio::select! {
             opened = Box::pin(Self::open_parts(options)) => opened,
             never = Box::pin(holdfast_replication::announce_start(&data)) => match never {},

@@ -106,8 +106,7 @@ fn what_the_service_may_do(machine: &Machine) {
         ip -o address show lan; holdfast doctor
         rm -r /etc/systemd/system/holdfast.service.d"#,
     );
-    for wanted in
-        ["usb: done", "late: done", "nice 10\n", "the hook ran", "inet 10.8.0.100/24", "0.0.0.0:443 is served"]
+    for wanted in ["usb: done", "late: done", "nice 10\n", "the hook ran", "inet 10.8.0.100/", "0.0.0.0:443 is served"]
     {
         assert!(text.contains(wanted), "{wanted:?} is not in\n{text}");
     }

@@ -21,9 +21,10 @@ pub(crate) fn obstacle() -> Option<String> {
     if Command::new("systemd-nspawn").arg("--version").output().is_err() {
         return Some("systemd-nspawn is missing: make install-roots".to_owned());
     }
-    let missing =
-        ["bookworm", "trixie"].into_iter().find(|suite| !roots().join(suite).join("usr/bin/systemctl").exists());
-    missing.map(|suite| format!("there is no root of Debian {suite} in {}: make install-roots", roots().display()))
+    let missing = ["bookworm", "trixie", "network-manager"]
+        .into_iter()
+        .find(|suite| !roots().join(suite).join("usr/bin/systemctl").exists());
+    missing.map(|suite| format!("there is no root {suite} in {}: make install-roots", roots().display()))
 }
 
 /// One machine that runs. It ends with the value.

@@ -10,6 +10,7 @@ mod pair;
 mod refusals;
 mod signing;
 mod takeover;
+mod virtual_ip;
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

@@ -22,10 +22,20 @@ fn installed_hook(dir: &Path) -> String {
     hook.display().to_string()
 }
 
+/// Runs `ip` on a machine, and returns what it prints.
+fn ip(lan: &Lan, place: Place, arguments: &str) -> String {
+    let shown = lan.command(place, "ip").args(arguments.split(' ')).output().unwrap();
+    assert!(shown.status.success(), "ip {arguments}: {}", String::from_utf8_lossy(&shown.stderr));
+    String::from_utf8_lossy(&shown.stdout).into_owned()
+}
+
+fn addresses(lan: &Lan, place: Place) -> String {
+    ip(lan, place, "-o address show dev eth0")
+}
+
 /// Whether the machine has the virtual address.
 fn has_it(lan: &Lan, place: Place) -> bool {
-    let shown = lan.command(place, "ip").args(["-o", "address", "show", "dev", "eth0"]).output().unwrap();
-    String::from_utf8_lossy(&shown.stdout).contains(VIRTUAL)
+    addresses(lan, place).contains(VIRTUAL)
 }
 
 /// The Ethernet address of a machine.
@@ -88,14 +98,19 @@ fn the_virtual_address_is_where_the_active_node_is() {
         pair.protected(&pair.b).await;
         assert!(moved(), "and it stays so");
 
-        // The process dies. Its machine lives on with the address: the new place must win all the same.
+        // The server holds the hook's address as a host address, and puts it back when it is removed.
+        let is_kept = || addresses(&lan, Place::B).contains(&format!("{VIRTUAL}/32"));
+        let only_kept = || is_kept() && !addresses(&lan, Place::B).contains(&format!("{VIRTUAL}/24"));
+        until("the hook's address is replaced", async || only_kept().then_some(())).await;
+        ip(&lan, Place::B, &format!("address del {VIRTUAL}/32 dev eth0"));
+        until("it is back", async || is_kept().then_some(())).await;
+
+        // The process dies and its machine lives on: the address expires there.
         pair.b.kill9();
         eprintln!("kill -9: reached after {:?}", reached(&pair, "after the crash").await);
-        assert!(has_it(&lan, Place::A) && has_it(&lan, Place::B), "a dead process runs no hook");
         until("the neighbours know", async || believed(&lan).contains(&hardware(&lan, Place::A)).then_some(())).await;
-        // Started again, it gives the address up before anything else.
-        pair.b.spawn();
         until("only A has the address", async || (!has_it(&lan, Place::B)).then_some(())).await;
+        pair.b.spawn();
         assert!(has_it(&lan, Place::A));
         pair.protected(&pair.a).await;
 
@@ -118,5 +133,35 @@ fn the_virtual_address_is_where_the_active_node_is() {
                 .collect();
         assert_eq!(texts, ["before", "handed over", "after the crash", "without the machine"]);
         pair.equal_at_the_end().await;
+    });
+}
+
+#[test]
+fn an_ipv6_address_moves_and_is_no_source() {
+    const V6: &str = "fd77::100";
+    on_a_lan(async |lan| {
+        for (place, number) in [(Place::A, 1), (Place::B, 2), (Place::C, 3)] {
+            let enable = ["-c", "echo 0 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6"];
+            assert!(lan.command(place, "sh").args(enable).status().unwrap().success());
+            ip(&lan, place, &format!("address add fd77::{number}/64 dev eth0 nodad"));
+        }
+        let dir = tempfile::tempdir().unwrap();
+        let hook = installed_hook(dir.path());
+        let hooks = format!("on_active = \"{hook} add {V6}/64 eth0\"\non_standby = \"{hook} remove {V6}/64 eth0\"\n");
+        let pair = Pair::start(&lan, Plan { tls: false, hooks, ..Plan::default() }).await;
+        let is_only_on =
+            |one, other| addresses(&lan, one).contains(&format!("{V6}/128")) && !addresses(&lan, other).contains(V6);
+        until("only A has the address", async || is_only_on(Place::A, Place::B).then_some(())).await;
+        // Of two equal addresses the kernel would prefer the one that is nearer to the destination.
+        assert!(ip(&lan, Place::A, "route get fd77::101").contains("src fd77::1 "));
+        ip(&lan, Place::C, &format!("neigh replace {V6} lladdr {} dev eth0 nud stale", hardware(&lan, Place::A)));
+
+        pair.a.run(&["switchover"]).await;
+        until("only B has the address", async || is_only_on(Place::B, Place::A).then_some(())).await;
+        let knows = || ip(&lan, Place::C, &format!("neigh show {V6}")).contains(&hardware(&lan, Place::B));
+        until("the neighbours know", async || knows().then_some(())).await;
+        // These servers listen on IPv4 only.
+        let is_reported = async || pair.b.run(&["status"]).await["first_finding"]["code"] == "virtual_ip_down";
+        until("the status says so", async || is_reported().await.then_some(())).await;
     });
 }

@@ -332,6 +332,7 @@ fn pair_samples() -> Vec<Command> {
             reference: "192.0.2.254:443".to_owned(),
             timings: Some(holdfast::core::pair::TIMINGS_DEFAULT),
             level_held: Some(2),
+            virtual_ip: String::new(),
         }),
         Command::NotePair(NotePair {
             what: PairEvent::Rewound.into(),

@@ -166,6 +166,25 @@ async fn a_rehearsal_says_so_and_contacts_nothing_that_a_replacement_does() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restored_server_runs_no_hook_until_it_replaces_the_original() {
+    let place = tempfile::tempdir().unwrap();
+    let [repository, data, ran] = ["repository", "data", "hook-ran"].map(|name| place.path().join(name));
+    let (mut original, owner) = Server::start_set_up(Options::plain()).await;
+    original.stop().await;
+    back_up(original.data(), &repository).await;
+    restore(&repository, &data).run().await.expect(0);
+
+    let mut restored = serve_with_hook(&data, &ran).await;
+    let owner = sign_in(&restored, &owner).await;
+    until("the overview says why", async || owner.finding("hooks_withheld").await).await;
+    assert!(!ran.exists());
+    restored.command(&["backup", "confirm-replacement"]).run().await.expect(0);
+    until("the hook has run", async || ran.exists().then_some(())).await;
+    until("the alarm has ended", async || owner.finding("hooks_withheld").await.is_none().then_some(())).await;
+    restored.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_rehearsal_of_a_site_cannot_resume_its_links() {
     let (place, folder) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (repository, data) = (place.path().join("repository"), place.path().join("data"));

@@ -547,6 +547,7 @@ fn pair(world: &World, line: &Line) -> Made<Command> {
         reference: line.text("reference").unwrap_or_default(),
         timings,
         level_held: line.number("held")?,
+        virtual_ip: line.text("virtual").unwrap_or_default(),
     }))
 }
 

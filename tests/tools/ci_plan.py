@@ -46,6 +46,7 @@ SUITES = {
     "src/peer/": "sim::links:: cluster::join:: cluster::certificates:: raft::joining::",
     "src/replication/": "cluster:: sim::scenarios:: netns::cuts:: raft::conversion:: raft::copies:: raft::repairs::",
     "src/search/": "cluster::search:: web::the_search_",
+    "src/virtual-ip/": "netns::hooks::",
     "src/server/": "crash:: cluster::switchover:: restore::in_use::",
     "src/services/": "directory:: notices:: scanner:: cluster::outgoing:: cluster::syslog:: cluster::webhooks::",
     "src/sfu/": "raft::voice_calls:: web::voice_calls::",

@@ -27,10 +27,12 @@ pub(crate) enum FindingLevel {
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
 /// `backup_last_copy` \[the target\], `hold_lost`, `backups_vanished` \[the target\],
+/// `virtual_ip_down` \[the node\],
 /// `log_damaged` \[files\], `files_missing` \[files\], `certificate_expired`, `ca_certificate_expired`.
 ///
 /// Warning: `exposed` \[the active node\], `rehearsal`,
 /// `standby_silent` \[it\], `no_automatic_failover`, `witness_silent` \[it\], `disk_filling`,
+/// `virtual_ip_not_ready`, `hook_failed` \[the node, each\], `hooks_withheld`,
 /// `cluster_node_down`, `cluster_node_disk`, `cluster_node_damaged`, `cluster_node_rolled_back`, `cluster_node_behind` \[the nodes, each\],
 /// `cluster_too_small`, `cluster_zone_majority` \[the zone\],
 /// `cluster_link_down` \[pairs of nodes\], `policy_differs`, `policy_left_behind` \[settings with their values and nodes, each\],
@@ -77,6 +79,8 @@ pub enum FindingCode {
     NotTakenOver,
     /// This node is active, hears nobody and acknowledges nothing.
     Isolated,
+    /// The virtual IP address does not lead to the active node, or not only there.
+    VirtualIpDown,
     /// The state of this node is not that of the active one.
     StateDiffers,
     /// This node is in the pair no more.
@@ -117,6 +121,12 @@ pub enum FindingCode {
     NoAutomaticFailover,
     /// The witness is not heard, so nobody would take over by itself.
     WitnessSilent,
+    /// A node could not keep the virtual IP address.
+    VirtualIpNotReady,
+    /// A hook fails, and is repeated.
+    HookFailed,
+    /// The hooks of a restored server wait until it is confirmed as the replacement.
+    HooksWithheld,
     /// Nodes of the cluster do not respond.
     ClusterNodeDown,
     /// Their disk is full or does not respond.

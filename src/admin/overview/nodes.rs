@@ -1,14 +1,14 @@
-//! Findings from comparing the nodes: differences in policy, unmerged data, and a split brain after a forced recovery.
+//! Findings from comparing the nodes: differences in policy, unmerged data, the virtual IP address, and a split brain after a forced recovery.
 
-use holdfast_replication::{Group, PolicyDifference, number_list};
+use holdfast_replication::{AddressAlarm, AddressAlarmKind, Group, PolicyDifference, number_list};
 
-use super::finding::{Finding, FindingCode};
+use super::finding::{Finding, FindingCode, sentence};
 
 /// All findings of this kind.
 pub(crate) fn findings(group: &Group) -> Vec<Finding> {
     let (lost, differing): (Vec<_>, Vec<_>) =
         group.policy_differences().into_iter().partition(|it| it.removed.is_some());
-    let mut found = Vec::new();
+    let mut found = Vec::from_iter(group.address_alarms().into_iter().map(of_address));
     let rivals = group.rival_nodes();
     if !rivals.is_empty() {
         let text = format!(
@@ -46,6 +46,16 @@ pub(crate) fn findings(group: &Group) -> Vec<Finding> {
         found.push(Finding::new(FindingCode::PolicyLeftBehind, text).about(of_node.iter().map(name)));
     }
     found
+}
+
+fn of_address(alarm: AddressAlarm) -> Finding {
+    let code = match alarm.kind {
+        AddressAlarmKind::Down => FindingCode::VirtualIpDown,
+        AddressAlarmKind::NotReady => FindingCode::VirtualIpNotReady,
+        AddressAlarmKind::HookFailed => FindingCode::HookFailed,
+        AddressAlarmKind::HooksWithheld => return Finding::new(FindingCode::HooksWithheld, sentence(&alarm.text)),
+    };
+    Finding::new(code, sentence(&alarm.text)).about([alarm.node])
 }
 
 fn list(differences: &[PolicyDifference]) -> String {

@@ -92,7 +92,7 @@ pub enum Home {
 
 /// Looks up where an address leads.
 pub async fn home_of(address: &WebAddress) -> Home {
-    let (found, own) = (look_up(address).await, machine::addresses());
+    let (found, own) = (look_up(address).await, [machine::addresses(), machine::virtual_addresses()].concat());
     if found.iter().any(|ip| ip.is_loopback() || own.contains(ip)) {
         return Home::Here;
     }
@@ -105,6 +105,12 @@ pub async fn home_of(address: &WebAddress) -> Home {
         true => Home::Nowhere,
         false => Home::Elsewhere,
     }
+}
+
+/// Whether an address leads to a virtual IP address, and so to whichever node is active.
+pub async fn is_virtual(address: &WebAddress) -> bool {
+    let shared = machine::virtual_addresses();
+    !shared.is_empty() && look_up(address).await.iter().any(|ip| shared.contains(ip))
 }
 
 /// Whether an address leads to one of these hosts.

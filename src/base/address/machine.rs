@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 
 use nix::ifaddrs::getifaddrs;
 use nix::net::if_::InterfaceFlags;
+use parking_lot::Mutex;
 
 /// Interfaces between a machine and the containers or virtual machines on it: nobody else is there.
 const INNER_INTERFACES: [&str; 14] = [
@@ -25,6 +26,22 @@ const INNER_INTERFACES: [&str; 14] = [
 /// IPv6 addresses that the system makes up for a day, or that are on their way out (RFC 8981; `IFA_F_*` of Linux).
 const IPV6_PASSING_FLAGS: u32 = 0x01 | 0x20 | 0x08 | 0x40;
 
+/// The virtual IP addresses of the setting and of a hook. They belong to the machine's process, as its networks do.
+static VIRTUAL: Mutex<Vec<IpAddr>> = Mutex::new(Vec::new());
+
+/// Declares that an address follows the active node, or no longer does. Such an address is never this machine's own.
+pub fn set_virtual(ip: IpAddr, is_virtual: bool) {
+    let mut all = VIRTUAL.lock();
+    all.retain(|known| *known != ip);
+    all.extend(is_virtual.then_some(ip));
+}
+
+/// The addresses that follow the active node, whether or not this machine has them now.
+#[must_use]
+pub fn virtual_addresses() -> Vec<IpAddr> {
+    VIRTUAL.lock().clone()
+}
+
 /// What others reach this machine by: the address that packets leave from first, then IPv4, then IPv6.
 #[must_use]
 pub fn addresses() -> Vec<IpAddr> {
@@ -33,7 +50,8 @@ pub fn addresses() -> Vec<IpAddr> {
     let mut found: Vec<IpAddr> =
         getifaddrs().map_or_else(|_| Vec::new(), |all| all.filter_map(|one| reachable(&one)).collect());
     found.extend(first);
-    found.retain(|ip| !passing.contains(ip));
+    let shared = virtual_addresses();
+    found.retain(|ip| !passing.contains(ip) && !shared.contains(ip));
     found.sort_by_key(|ip| (Some(*ip) != first, ip.is_ipv6(), *ip));
     found.dedup();
     found
@@ -85,7 +103,8 @@ pub fn outward() -> Option<IpAddr> {
         socket.connect((to, 9)).ok()?;
         socket.local_addr().ok().map(|address| address.ip())
     };
-    somewhere.filter_map(leaving).find(|ip| !ip.is_loopback() && !ip.is_unspecified())
+    let shared = virtual_addresses();
+    somewhere.filter_map(leaving).find(|ip| !ip.is_loopback() && !ip.is_unspecified() && !shared.contains(ip))
 }
 
 /// The first host of every network without a gateway in a table of routes as in `/proc/net/route` (proc(5)): the first column

@@ -170,6 +170,7 @@ impl Reach {
     pub fn hosts(&self) -> Vec<String> {
         let mut hosts: Vec<String> = self.own().iter().map(|own| own.host().to_owned()).collect();
         hosts.extend(self.told().into_iter().chain([self.of_node()]).map(|address| address.host().to_owned()));
+        hosts.extend(machine::virtual_addresses().iter().map(ToString::to_string));
         hosts.sort_unstable();
         hosts.dedup();
         hosts

@@ -92,7 +92,8 @@ config_section! {
         /// Addresses at which the other members reach that port. The first is the main link; heartbeats use all of them. If
         /// empty: this machine's outbound address and the port of `pair.listen`.
         addresses: Vec<String> = Vec::new(),
-        /// A program that runs when this node becomes active, such as the shipped installer/hooks/virtual-ip.
+        /// A program that runs when this node becomes active, repeated until it succeeds. A virtual IP address needs none: see
+        /// `holdfast pair set --virtual-ip`.
         on_active: Option<String> = None, example "/usr/local/lib/holdfast/virtual-ip add 10.0.0.100/24 eth0",
         /// A program that runs when this node stops being active, and once when it starts.
         on_standby: Option<String> = None, example "/usr/local/lib/holdfast/virtual-ip remove 10.0.0.100/24 eth0",

@@ -185,8 +185,9 @@ impl Command {
             },
             Self::NoteUpdate(NoteUpdate { what: _, member: _, run: _, from: _, to: _, text: _ }) =>
                 facts("note_update", 4, Late::Gone),
-            Self::UpdatePair(UpdatePair { version: _, members, auto_promote: _, reference: _, timings, level_held: _ }) =>
-                facts("update_pair", 2.max(highest(members, pair_member)).max(highest(timings, pair_timings)),
+            Self::UpdatePair(UpdatePair { version: _, members, auto_promote: _, reference: _, timings, level_held: _, virtual_ip }) =>
+                facts("update_pair",
+                    (if virtual_ip.is_empty() { 2 } else { 7 }).max(highest(members, pair_member)).max(highest(timings, pair_timings)),
                     Late::Overruled("the pair is what the active says")),
             Self::NotePair(NotePair { what: _, member: _, epoch: _, index: _, records: _, text: _ }) =>
                 facts("note_pair", 2, Late::Gone),

@@ -59,6 +59,9 @@ pub struct Pair {
     pub level: u32,
     /// Commands above this level are held back; null: none are.
     pub level_held: Option<u32>,
+    /// The IP address that follows the active node; absent: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub virtual_ip: Option<String>,
 }
 
 impl From<&rows::Pair> for Pair {
@@ -88,6 +91,7 @@ impl From<&rows::Pair> for Pair {
             },
             level: level_of(row),
             level_held: row.level_held,
+            virtual_ip: (!row.virtual_ip.is_empty()).then(|| row.virtual_ip.clone()),
         }
     }
 }

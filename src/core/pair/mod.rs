@@ -93,7 +93,8 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdatePair) -> Ruled<Reply
     let timings = command.timings.unwrap_or(TIMINGS_DEFAULT);
     check_timings(&timings)?;
     let addresses = members.iter().all(|member| member.addresses.iter().all(|address| is_address(address)));
-    if !addresses || !(command.reference.is_empty() || is_address(&command.reference)) {
+    let virtual_ip = command.virtual_ip.is_empty() || parse_virtual_ip(&command.virtual_ip).is_some();
+    if !addresses || !virtual_ip || !(command.reference.is_empty() || is_address(&command.reference)) {
         return Err(RefusalCode::PairAddressInvalid.into());
     }
     let new = rows::Pair { timings: Some(timings), ..row_after(&old, command) };
@@ -124,6 +125,7 @@ pub fn row_after(old: &rows::Pair, command: &UpdatePair) -> rows::Pair {
         reference: command.reference.clone(),
         timings: command.timings,
         level_held: command.level_held,
+        virtual_ip: command.virtual_ip.clone(),
     }
 }
 
@@ -194,6 +196,17 @@ pub fn is_address(text: &str) -> bool {
     let Some((host, port)) = text.rsplit_once(':') else { return false };
     let digits = port.bytes().all(|byte| byte.is_ascii_digit());
     digits && port.parse::<u16>().is_ok_and(|port| port > 0) && is_host(host)
+}
+
+/// The address in a text, if one host in a network can have it.
+#[must_use]
+pub fn parse_virtual_ip(text: &str) -> Option<::core::net::IpAddr> {
+    let ip: ::core::net::IpAddr = text.parse().ok()?;
+    let is_special = match ip {
+        ::core::net::IpAddr::V4(v4) => v4.is_broadcast() || v4.is_link_local(),
+        ::core::net::IpAddr::V6(v6) => v6.is_unicast_link_local() || v6.to_ipv4_mapped().is_some(),
+    };
+    (!is_special && !ip.is_loopback() && !ip.is_unspecified() && !ip.is_multicast()).then_some(ip)
 }
 
 fn is_host(host: &str) -> bool {

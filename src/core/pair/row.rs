@@ -94,6 +94,9 @@ pub struct Pair {
     /// Commands above this level are not used although all members understand them; absent: all are.
     #[prost(uint32, optional, tag = "7")]
     pub level_held: Option<u32>,
+    /// The IP address that follows the active node, or empty.
+    #[prost(string, tag = "8")]
+    pub virtual_ip: String,
 }
 
 /// How far a diverged tail has been salvaged.

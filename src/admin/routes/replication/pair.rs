@@ -26,6 +26,8 @@ pub(crate) struct PairView {
     status: PairStatus,
     /// What the members agree on; null: there is no pair.
     settings: Option<event::Pair>,
+    /// The virtual IP address on each data node that responds; empty without one.
+    virtual_ip: Vec<holdfast_replication::VirtualIpNode>,
 }
 
 /// For whom an invitation is.
@@ -95,10 +97,12 @@ pub(crate) struct PairUpdate {
     promote_after_ms: Option<u32>,
     /// Use no command above this level although all members could; 0: use all.
     level_held: Option<u32>,
+    /// An unused IP address in the nodes' network, which follows the active node or the leader; empty: none.
+    virtual_ip: Option<String>,
 }
 
 impl PairUpdate {
-    /// Whether it changes more than the held level, which is all that applies to a cluster.
+    /// Whether it changes more than the held level and the virtual IP address, which are all that applies to a cluster.
     fn changes_failover(&self) -> bool {
         let timings = [self.heartbeat_ms, self.fail_after_ms, self.solo_after_ms, self.lease_ms, self.promote_after_ms];
         self.auto_promote.is_some() || self.reference.is_some() || timings.iter().any(Option::is_some)
@@ -152,7 +156,7 @@ pub(crate) async fn one(State(group): State<Group>, _auditor: Auditor) -> Result
     let status = group.status().await.ok_or_else(|| ApiError::internal("the pair's part of the node has ended"))?;
     let settings = group.settings();
     let settings = (settings.version() > 0).then(|| event::Pair::from(&settings.0));
-    Ok(axum::Json(PairView { status, settings }))
+    Ok(axum::Json(PairView { status, settings, virtual_ip: group.virtual_ip_nodes() }))
 }
 
 /// Changes what the members agree on, beside who they are.
@@ -171,7 +175,12 @@ pub(crate) async fn update(
     if body.changes_failover() {
         app.group.require_pair().map_err(|error| refused(&error))?;
     }
+    let virtual_ip = match &body.virtual_ip {
+        Some(text) => Some(app.group.check_virtual_ip(text.trim()).await.map_err(|error| refused(&error))?),
+        None => None,
+    };
     let change = |update: &mut UpdatePair| {
+        update.virtual_ip = virtual_ip.clone().unwrap_or_else(|| update.virtual_ip.clone());
         let timings: &mut PairTimings = update.timings.get_or_insert_default();
         let fields = [
             (&mut timings.heartbeat_ms, body.heartbeat_ms),
