@@ -6,6 +6,7 @@ import { hasNewNodes } from "../../../ui/fresh-page";
 import { useAccess } from "../../access";
 import { Page } from "../../ui/Page";
 import { Conflicts } from "../pair/Conflicts";
+import { ClusterVirtualIp } from "../pair/VirtualIp";
 import { Copies } from "./Copies";
 import { useCluster } from "./calls";
 import { type ClusterAction, Dialog, type Request } from "./Dialog";
@@ -47,6 +48,7 @@ export function Cluster() {
       <Invitations />
       {status ? <PreferredZone status={status} action={canChange ? button("prefer") : null} /> : null}
       {status ? <Copies status={status} action={canChange ? button("copies") : null} /> : null}
+      {status ? <ClusterVirtualIp /> : null}
       {/* A node that joins again after a forced recovery may bring conflicting changes. */}
       <Conflicts />
       {request && status ? <Dialog request={request} status={status} onClose={() => setRequest(null)} /> : null}

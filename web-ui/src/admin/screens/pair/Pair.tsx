@@ -31,6 +31,7 @@ import "./pair.css";
 import { Removal } from "./Removal";
 import { Remarks, Summary, Takeover } from "./Summary";
 import { type HandedOver, Switchover, SwitchoverDone } from "./Switchover";
+import { VirtualIp } from "./VirtualIp";
 
 offerErrorTexts("pairing.errors");
 
@@ -133,6 +134,7 @@ function Live({ seen: { view, node } }: { seen: calls.Seen }) {
       {settings && works ? (
         <Cards>
           <Maintenance status={status} settings={settings} onSwitchOver={() => ask("switchover")} />
+          <VirtualIp settings={settings} nodes={view.virtual_ip} />
           <Advanced settings={settings} />
         </Cards>
       ) : null}
