@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use crate::interfaces::{Address, Interface, Interfaces};
-use crate::limits::{ANNOUNCE_MS, ANNOUNCEMENTS_FIRST, RENEW_MS};
+use crate::limits::{ANNOUNCE_MS, ANNOUNCEMENTS_FIRST, LIFETIME_SECONDS, RENEW_MS};
 use crate::neighbours::{Announcer, find_owner};
 use crate::netlink;
 use crate::target::{Target, host_prefix};
@@ -185,11 +185,12 @@ impl Keeper {
 
     fn remove_copies(&self, now: &Interfaces, except: Option<&Address>) -> Result<(), Problem> {
         for copy in self.copies(now).filter(|copy| Some(*copy) != except) {
+            let Some(interface) = now.named(&copy.interface) else { continue };
             if now.has_dependants(copy) {
+                // Its expiry would remove them too.
+                netlink::add(interface.index, copy.ip, copy.prefix, netlink::FOREVER)?;
                 return Err(Problem::Primary(copy.interface.clone()));
             }
-            // For IPv6 this may be the second time, and the kernel matches the prefix length too.
-            let Some(interface) = now.named(&copy.interface) else { continue };
             netlink::remove(interface.index, copy.ip, copy.prefix)?;
         }
         Ok(())
@@ -213,7 +214,7 @@ impl Keeper {
         if self.lease.as_ref().is_some_and(|lease| lease.renewed.elapsed() < Duration::from_millis(RENEW_MS)) {
             return Ok(());
         }
-        netlink::add(index, ip, prefix)?;
+        netlink::add(index, ip, prefix, LIFETIME_SECONDS)?;
         let lease = self.lease.get_or_insert_with(|| {
             tracing::info!(%ip, interface = interface.name, "took the virtual IP address");
             Lease { index, prefix, renewed: now, announced: now, announcements: 0 }

@@ -7,8 +7,8 @@ use nix::libc;
 use rustix::io::{Errno, retry_on_intr};
 use rustix::net::{AddressFamily, RecvFlags, SendFlags, SocketFlags, SocketType};
 
-use crate::limits::LIFETIME_SECONDS;
-
+/// The lifetime of a permanent address.
+pub(crate) const FOREVER: u32 = u32::MAX;
 /// `struct nlmsghdr`.
 const HEADER_BYTES: usize = 16;
 // From linux/if_addr.h.
@@ -17,15 +17,15 @@ const IFA_LOCAL: u16 = 2;
 const IFA_CACHEINFO: u16 = 6;
 const IFA_F_NODAD: u8 = 2;
 
-/// Adds an address for [`LIFETIME_SECONDS`], or renews it.
-pub(crate) fn add(index: u32, ip: IpAddr, prefix: u8) -> io::Result<()> {
+/// Adds an address, or sets its lifetime anew.
+pub(crate) fn add(index: u32, ip: IpAddr, prefix: u8, lifetime_seconds: u32) -> io::Result<()> {
     let mut body = address_message(index, ip, prefix);
     // A deprecated IPv6 address is no source (RFC 6724, rule 3).
-    let preferred_seconds = if ip.is_ipv4() { LIFETIME_SECONDS } else { 0 };
+    let preferred_seconds = if ip.is_ipv4() { lifetime_seconds } else { 0 };
     push_attribute(
         &mut body,
         IFA_CACHEINFO,
-        &[preferred_seconds, LIFETIME_SECONDS, 0, 0].map(u32::to_ne_bytes).concat(),
+        &[preferred_seconds, lifetime_seconds, 0, 0].map(u32::to_ne_bytes).concat(),
     );
     Ok(request(libc::RTM_NEWADDR, libc::NLM_F_CREATE | libc::NLM_F_REPLACE, &body)?)
 }

@@ -148,7 +148,7 @@ fn an_ipv6_address_moves_and_is_no_source() {
         let dir = tempfile::tempdir().unwrap();
         let hook = installed_hook(dir.path());
         let hooks = format!("on_active = \"{hook} add {V6}/64 eth0\"\non_standby = \"{hook} remove {V6}/64 eth0\"\n");
-        let pair = Pair::start(&lan, Plan { tls: false, hooks, ..Plan::default() }).await;
+        let pair = Pair::start(&lan, Plan { hooks, ..Plan::default() }).await;
         let is_only_on =
             |one, other| addresses(&lan, one).contains(&format!("{V6}/128")) && !addresses(&lan, other).contains(V6);
         until("only A has the address", async || is_only_on(Place::A, Place::B).then_some(())).await;
@@ -163,5 +163,38 @@ fn an_ipv6_address_moves_and_is_no_source() {
         // These servers listen on IPv4 only.
         let is_reported = async || pair.b.run(&["status"]).await["first_finding"]["code"] == "virtual_ip_down";
         until("the status says so", async || is_reported().await.then_some(())).await;
+    });
+}
+
+/// Version 0.3.0 leaves a machine like this after a loss of carrier.
+#[test]
+fn an_address_that_has_become_the_primary_one_is_replaced_without_the_machines_own() {
+    on_a_lan(async |lan| {
+        let promote = |value: u8| {
+            let script = format!(
+                "for name in all eth0; do echo {value} >/proc/sys/net/ipv4/conf/$name/promote_secondaries; done"
+            );
+            assert!(lan.command(Place::A, "sh").args(["-c", &script]).status().unwrap().success());
+        };
+        let (dir, own) = (tempfile::tempdir().unwrap(), Place::A.address());
+        promote(0);
+        ip(&lan, Place::A, &format!("address del {own}/24 dev eth0"));
+        for address in [VIRTUAL, &own] {
+            ip(&lan, Place::A, &format!("address add {address}/24 dev eth0"));
+        }
+        // Only the server changes addresses here: this hook does nothing.
+        let hook = dir.path().join("virtual-ip");
+        std::os::unix::fs::symlink("/bin/true", &hook).unwrap();
+        let hooks = format!("on_active = \"{} add {VIRTUAL}/24 eth0\"\n", hook.display());
+        let pair = Pair::start(&lan, Plan { hooks, ..Plan::default() }).await;
+        let is_reported = async || pair.a.run(&["status"]).await.to_string().contains("promote_secondaries");
+        until("the status names the setting", async || is_reported().await.then_some(())).await;
+        assert!(addresses(&lan, Place::A).contains(&format!("{own}/24")));
+
+        promote(1);
+        let source = || ip(&lan, Place::A, &format!("route get {}", Place::B.address()));
+        until("the machine's own is the source", async || source().contains(&format!("src {own} ")).then_some(()))
+            .await;
+        assert!(addresses(&lan, Place::A).contains(&format!("{VIRTUAL}/32")));
     });
 }

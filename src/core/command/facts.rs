@@ -186,8 +186,7 @@ impl Command {
             Self::NoteUpdate(NoteUpdate { what: _, member: _, run: _, from: _, to: _, text: _ }) =>
                 facts("note_update", 4, Late::Gone),
             Self::UpdatePair(UpdatePair { version: _, members, auto_promote: _, reference: _, timings, level_held: _, virtual_ip }) =>
-                facts("update_pair",
-                    (if virtual_ip.is_empty() { 2 } else { 7 }).max(highest(members, pair_member)).max(highest(timings, pair_timings)),
+                facts("update_pair", pair_virtual_ip(virtual_ip).max(highest(members, pair_member)).max(highest(timings, pair_timings)),
                     Late::Overruled("the pair is what the active says")),
             Self::NotePair(NotePair { what: _, member: _, epoch: _, index: _, records: _, text: _ }) =>
                 facts("note_pair", 2, Late::Gone),
@@ -366,6 +365,10 @@ const fn update_settings(shape: &UpdateSettings) -> u32 {
         edit_window_seconds: _,
     } = shape;
     1
+}
+
+const fn pair_virtual_ip(address: &str) -> u32 {
+    if address.is_empty() { 2 } else { 7 }
 }
 
 const fn pair_member(shape: &PairMember) -> u32 {

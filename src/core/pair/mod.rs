@@ -264,6 +264,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_virtual_ip_address_waits_until_all_members_know_it() {
+        let update =
+            |address: &str| Command::UpdatePair(UpdatePair { virtual_ip: address.to_owned(), ..UpdatePair::default() });
+        assert!(allowed(&update(""), LEVEL_MIN).is_ok());
+        assert!(allowed(&update("192.0.2.100"), 6).is_err());
+        assert!(allowed(&update("192.0.2.100"), 7).is_ok());
+    }
+
+    #[test]
     fn addresses_are_host_and_port() {
         for good in ["node-a:8444", "192.0.2.1:1", "[2001:db8::1]:65535", "[fe80::1%eth0]:8444", "节点.example.:8444"]
         {

@@ -34,7 +34,14 @@ export function VirtualIp({
     node.addresses.map((state) => {
       const fine = t(state.holds ? "pairing.virtual_ip.holds" : "pairing.virtual_ip.ready");
       const pending = state.holds === state.wanted ? fine : t("pairing.virtual_ip.moving");
-      return [`${node.name} · ${state.address}`, state.problem ? errorText({ code: state.problem }) : pending] as const;
+      const name = `${node.name} · ${state.address}`;
+      if (!state.problem) return [name, pending] as const;
+      const warning = (
+        <div key={name} className="hf-note" data-tone="warn">
+          {errorText({ code: state.problem })}
+        </div>
+      );
+      return [name, warning] as const;
     }),
   );
   const hasHook = nodes.some((node) => node.addresses.some((state) => state.from_hook));
