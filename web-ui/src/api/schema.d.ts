@@ -13777,6 +13777,8 @@ export interface components {
              * @description Counts the changes.
              */
             version: number;
+            /** @description The IP address that follows the active node; absent: none. */
+            virtual_ip?: string | null;
         };
         /** @description How far the files of a pair are on both data nodes. */
         PairFiles: {
@@ -14004,12 +14006,16 @@ export interface components {
              * @description After so long without an ack of the standby the active asks to go on alone.
              */
             solo_after_ms?: number | null;
+            /** @description An unused IP address in the nodes' network, which follows the active node or the leader; empty: none. */
+            virtual_ip?: string | null;
         };
         /** @description The pair: how it stands, and what its members agree on. */
         PairView: {
             settings?: null | components["schemas"]["Pair"];
             /** @description How it stands, as this node sees it. */
             status: components["schemas"]["PairStatus"];
+            /** @description The virtual IP address on each data node that responds; empty without one. */
+            virtual_ip: components["schemas"]["VirtualIpNode"][];
         };
         /** @description What was agreed on who holds everything. */
         PairingReport: {
@@ -17391,6 +17397,51 @@ export interface components {
             pos: string;
             /** @description The user as it is now. */
             user: components["schemas"]["User"];
+        };
+        /** @description The virtual IP addresses of one data node. */
+        VirtualIpNode: {
+            /** @description Its addresses. */
+            addresses: components["schemas"]["VirtualIpState"][];
+            /**
+             * Format: int32
+             * @description Its number.
+             */
+            member: number;
+            /** @description Its name and number, for people. */
+            name: string;
+        };
+        /** @description A virtual IP address on one node. */
+        VirtualIpState: {
+            /**
+             * @description The address.
+             * @default
+             */
+            address: string;
+            /**
+             * @description The same in English, with what to do.
+             * @default null
+             */
+            detail: string | null;
+            /**
+             * @description Whether it comes from `pair.on_active` instead of the pair's settings.
+             * @default false
+             */
+            from_hook: boolean;
+            /**
+             * @description Whether it has.
+             * @default false
+             */
+            holds: boolean;
+            /**
+             * @description Why the node cannot keep it, now or after a failover, as a stable code; null: it can.
+             * @default null
+             */
+            problem: string | null;
+            /**
+             * @description Whether the node should have it now.
+             * @default false
+             */
+            wanted: boolean;
         };
         /** @description A call as clients see it. */
         VoiceCall: {
