@@ -290,23 +290,17 @@ impl PairRuntime {
     /// Runs until the handle's `end`, or until the process has to start again.
     pub async fn run(self) {
         let (context, node) = (self.context.clone(), self.handler.node.clone());
-        let epoch = {
-            let node = node.clone();
-            move || node.epoch()
-        };
         let mut tasks = tokio::task::JoinSet::new();
         let (leads, roles) = watch::channel(Role::Standby);
-        let vital = |name, run| {
-            let fatal = self.on_fatal.clone();
-            context.work.tasks().vital(name, move |reason| fatal(reason), run)
-        };
-        tasks.spawn(vital(
-            "role_hooks",
-            self.hooks.run(if node.is_clustered() { roles } else { node.watch_role() }, epoch).boxed(),
-        ));
+        let roles = if node.is_clustered() { roles } else { node.watch_role() };
+        let (own, kept, hooks) = (context.clone(), node.clone(), self.hooks);
+        let keep = move || super::virtual_ip::keep(own.clone(), kept.clone(), hooks.clone(), roles.clone()).boxed();
+        tasks.spawn(context.work.tasks().supervise("virtual_ip_and_hooks", &context.ending, keep));
         super::tasks::start(&mut tasks, &self.handler.group, leads);
         let listening = listen(context.clone(), self.handler, (self.listen, self.enabled));
-        let listening = tokio::spawn(vital("peer_port", listening.boxed()));
+        let fatal = self.on_fatal.clone();
+        let listening =
+            tokio::spawn(context.work.tasks().vital("peer_port", move |reason| fatal(reason), listening.boxed()));
         if let Some(cluster) = context.cluster.get() {
             tokio::select! {
                 biased;

@@ -7,7 +7,7 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::service::Group;
-use super::{addresses, cluster, copies, pulse, renewal, room, salvage, soundness, uploads};
+use super::{addresses, cluster, copies, pulse, renewal, room, salvage, soundness, uploads, virtual_ip};
 
 /// Starts them in `tasks`, each restarted after a panic. In a cluster, `leads` is told whether this node leads.
 pub(super) fn start(tasks: &mut JoinSet<()>, group: &Group, leads: watch::Sender<Role>) {
@@ -19,6 +19,7 @@ pub(super) fn start(tasks: &mut JoinSet<()>, group: &Group, leads: watch::Sender
     spawn("quarantine", Box::new(|group| soundness::watch_quarantine(group.context, group.node).boxed()));
     spawn("peer_certificate", Box::new(|group| renewal::keep_valid(group.context, group.node).boxed()));
     spawn("member_settings", Box::new(|group| group.desk.keep_settings_true().boxed()));
+    spawn("virtual_ip_alarms", Box::new(|group| virtual_ip::write_alarms(group).boxed()));
     spawn("split_watch", Box::new(|group| cluster::split::watch(group.context).boxed()));
     let Some(cluster) = group.context.cluster.get() else {
         spawn("disk_handover", Box::new(|group| room::watch(group).boxed()));

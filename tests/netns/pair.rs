@@ -24,7 +24,7 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_holdfast");
 /// A member of the pair: its machine, its data, its process. The process is killed when this is dropped.
 pub(crate) struct Machine {
     place: Place,
-    data: PathBuf,
+    pub(crate) data: PathBuf,
     lan: Rc<Lan>,
     tls: bool,
     arguments: Vec<String>,

@@ -1,14 +1,16 @@
-//! Findings from comparing the nodes: differences in policy, unmerged data, clones, and what may follow a promotion or recovery by force.
+//! Findings from comparing the nodes: differences in policy, unmerged data, clones, the virtual IP address,
+//! and what may follow a promotion or recovery by force.
 
-use holdfast_replication::{Group, PolicyDifference, number_list};
+use holdfast_replication::{AddressAlarm, AddressAlarmKind, Group, PolicyDifference, number_list};
 
-use super::finding::{Finding, FindingCode};
+use super::finding::{Finding, FindingCode, sentence};
 
 /// All findings of this kind.
 pub(crate) fn findings(group: &Group) -> Vec<Finding> {
     let (lost, differing): (Vec<_>, Vec<_>) =
         group.policy_differences().into_iter().partition(|it| it.removed.is_some());
     let mut found = of_pair(group);
+    found.extend(group.address_alarms().into_iter().map(of_address));
     let rivals = group.rival_nodes();
     if !rivals.is_empty() {
         let text = format!(
@@ -70,6 +72,16 @@ fn of_pair(group: &Group) -> Vec<Finding> {
         found.push(Finding::new(FindingCode::NodeCloned, text).about(cloned));
     }
     found
+}
+
+fn of_address(alarm: AddressAlarm) -> Finding {
+    let code = match alarm.kind {
+        AddressAlarmKind::Down => FindingCode::VirtualIpDown,
+        AddressAlarmKind::NotReady => FindingCode::VirtualIpNotReady,
+        AddressAlarmKind::HookFailed => FindingCode::HookFailed,
+        AddressAlarmKind::HooksWithheld => return Finding::new(FindingCode::HooksWithheld, sentence(&alarm.text)),
+    };
+    Finding::new(code, sentence(&alarm.text)).about([alarm.node])
 }
 
 fn list(differences: &[PolicyDifference]) -> String {

@@ -93,7 +93,8 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdatePair) -> Ruled<Reply
     let timings = command.timings.unwrap_or(TIMINGS_DEFAULT);
     check_timings(&timings)?;
     let addresses = members.iter().all(|member| member.addresses.iter().all(|address| is_address(address)));
-    if !addresses || !(command.reference.is_empty() || is_address(&command.reference)) {
+    let virtual_ip = command.virtual_ip.is_empty() || parse_virtual_ip(&command.virtual_ip).is_some();
+    if !addresses || !virtual_ip || !(command.reference.is_empty() || is_address(&command.reference)) {
         return Err(RefusalCode::PairAddressInvalid.into());
     }
     let new = rows::Pair { timings: Some(timings), ..row_after(&old, command) };
@@ -124,6 +125,7 @@ pub fn row_after(old: &rows::Pair, command: &UpdatePair) -> rows::Pair {
         reference: command.reference.clone(),
         timings: command.timings,
         level_held: command.level_held,
+        virtual_ip: command.virtual_ip.clone(),
     }
 }
 
@@ -196,6 +198,17 @@ pub fn is_address(text: &str) -> bool {
     digits && port.parse::<u16>().is_ok_and(|port| port > 0) && is_host(host)
 }
 
+/// The address in a text, if one host in a network can have it.
+#[must_use]
+pub fn parse_virtual_ip(text: &str) -> Option<::core::net::IpAddr> {
+    let ip: ::core::net::IpAddr = text.parse().ok()?;
+    let is_special = match ip {
+        ::core::net::IpAddr::V4(v4) => v4.is_broadcast() || v4.is_link_local(),
+        ::core::net::IpAddr::V6(v6) => v6.is_unicast_link_local() || v6.to_ipv4_mapped().is_some(),
+    };
+    (!is_special && !ip.is_loopback() && !ip.is_unspecified() && !ip.is_multicast()).then_some(ip)
+}
+
 fn is_host(host: &str) -> bool {
     if let Some(inner) = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
         // A zone, such as `fe80::1%eth0`, is a matter of the machine that connects.
@@ -249,6 +262,15 @@ pub(crate) fn note(ctx: &mut Context<'_>, command: &NotePair) -> Ruled<Reply> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_virtual_ip_address_waits_until_all_members_know_it() {
+        let update =
+            |address: &str| Command::UpdatePair(UpdatePair { virtual_ip: address.to_owned(), ..UpdatePair::default() });
+        assert!(allowed(&update(""), LEVEL_MIN).is_ok());
+        assert!(allowed(&update("192.0.2.100"), 6).is_err());
+        assert!(allowed(&update("192.0.2.100"), 7).is_ok());
+    }
 
     #[test]
     fn addresses_are_host_and_port() {
