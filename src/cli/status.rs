@@ -136,7 +136,7 @@ mod tests {
     fn without_a_server_it_says_how_to_start_one() {
         let dir = tempfile::tempdir().unwrap();
         let global = Global { data: dir.path().to_owned(), json: false };
-        let error = run(&global, &StatusArgs {}, &Output::new(false)).unwrap_err();
+        let error = run(&global, &StatusArgs { all: false }, &Output::new(false)).unwrap_err();
         assert!(error.to_string().contains("holdfast serve --data"), "{error}");
         assert_eq!(error.exit_code(), 1);
     }
