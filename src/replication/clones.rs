@@ -23,12 +23,18 @@ struct Suspect {
 
 #[derive(Default)]
 pub(super) struct Clones {
+    /// When this process started, in Unix milliseconds.
+    pub(super) started_ms: u64,
     /// When the process started that answered last at each member's address.
     originals: Mutex<BTreeMap<Member, u64>>,
     suspects: Mutex<BTreeMap<Process, Suspect>>,
 }
 
 impl Clones {
+    pub(super) fn new(started_ms: u64) -> Self {
+        Self { started_ms, ..Self::default() }
+    }
+
     /// This process has answered at its member's address.
     pub(super) fn note_original(&self, process: Process) {
         self.originals.lock().insert(process.0, process.1);

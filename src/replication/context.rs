@@ -121,11 +121,8 @@ pub(super) struct Context {
     pub(super) committed: Watched<u64>,
     pub(super) contacts: Contacts,
     pub(super) exchange: super::exchange::Exchange,
-    /// When this process started, in Unix milliseconds.
-    pub(super) started_ms: u64,
     pub(super) clones: super::clones::Clones,
     pub(super) unproven: super::unproven::Unproven,
-    pub(super) peer_tail: super::merging::PeerTail,
     /// Where the others reach this node.
     pub(super) peer_port: PeerPort,
     /// What other members said of themselves when a link was made.
@@ -280,7 +277,7 @@ impl Context {
         let epoch = self.active_epoch.get().unwrap_or_default();
         let hello = self.identity.hello(class, (epoch, self.settings.latest().level()), self.now_ms());
         let (next_certificate, addresses) = (self.renewal.next(), self.peer_port.addresses());
-        let started_ms = self.started_ms;
+        let started_ms = self.clones.started_ms;
         Hello { next_certificate, addresses, started_ms, client_url: self.client_url(), level: self.level(), ..hello }
     }
 

@@ -59,6 +59,7 @@ pub(crate) struct Exchange {
     /// When each starting node last announced progress.
     pub(crate) start_progress_ms: Mutex<BTreeMap<Member, u64>>,
     pub(crate) policies: PolicyStore,
+    pub(crate) peer_tail: crate::merging::PeerTail,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,

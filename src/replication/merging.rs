@@ -38,7 +38,7 @@ impl Group {
     /// Refuses to remove the other node while it may have acknowledged records that this one lacks, unless an admin has accepted that.
     pub(super) async fn refuse_to_drop_records(&self) -> Result<(), DeskError> {
         let Some(status) = self.status_with_tail().await else { return Ok(()) };
-        let has_tail = self.peer_may_have_tail(&status) || self.context.peer_tail.was_reported(&status);
+        let has_tail = self.peer_may_have_tail(&status) || self.context.exchange.peer_tail.was_reported(&status);
         let may_have_more = has_tail || self.context.unproven.is_unconfirmed();
         last_copy::guard("the other node", Evidence::Compared { without_copy: may_have_more.into() }).map_err(|_| {
             let text = "the other data node may have records that this one lacks: start it and wait until `holdfast status` says \
@@ -52,7 +52,7 @@ impl Group {
         let status = self.driver().status().await?;
         let Some(none) = self.awaited_answer(&status) else { return Some(status) };
         if let Some(has_tail) = self.ask_node::<bool>(none.peer, MERGING_PATH).await {
-            *self.context.peer_tail.0.lock() = Some(Answer { has_tail, ..none });
+            *self.context.exchange.peer_tail.0.lock() = Some(Answer { has_tail, ..none });
         }
         self.driver().status().await
     }
@@ -60,7 +60,7 @@ impl Group {
     /// Whether the other node has a tail, or is heard and has not said.
     pub(super) fn peer_may_have_tail(&self, status: &Status) -> bool {
         let is_possible =
-            |none: Answer| self.context.is_reached(none.peer) || self.context.peer_tail.was_reported(status);
+            |none: Answer| self.context.is_reached(none.peer) || self.context.exchange.peer_tail.was_reported(status);
         self.awaited_answer(status).is_some_and(is_possible)
     }
 
@@ -69,6 +69,6 @@ impl Group {
         let peer = status.peer?.member;
         let none = Answer { peer, pairing: (status.epoch, status.pairing.version), has_tail: false };
         let is_due = status.protected && self.context.clones.is_identified(peer);
-        (is_due && *self.context.peer_tail.0.lock() != Some(none)).then_some(none)
+        (is_due && *self.context.exchange.peer_tail.0.lock() != Some(none)).then_some(none)
     }
 }

@@ -41,6 +41,7 @@ use super::renewal::{self, Renewal};
 use super::room;
 use super::salvage;
 use super::settings::SettingsCache;
+use super::unproven::Unproven;
 use super::uploads;
 use super::watched::Watched;
 use super::watcher::Watcher;
@@ -155,6 +156,11 @@ impl PairService {
         Ok(())
     }
 
+    fn unproven(&self) -> Unproven {
+        let peer = self.settings.latest().others(self.options.identity.member).0;
+        Unproven::open(&self.options.pair_dir(), peer, self.options.place.execution.now_ms())
+    }
+
     /// Joins the started node with the protocol. The returned part has to be run.
     ///
     /// # Errors
@@ -162,14 +168,13 @@ impl PairService {
     pub fn with_node(self, node: Node) -> Result<(PairRuntime, Group), PairError> {
         let end = self.check_memory(&node).map(|()| node.log().last_position())?;
         self.watcher.opened(end);
-        let started_ms = self.options.place.execution.now_ms();
-        let peer = self.settings.latest().others(self.options.identity.member).0;
         let context = Arc::new(Context {
             member: self.options.identity.member,
             client_url: ArcSwap::from_pointee(self.options.identity.client_url.clone()),
             identity: self.options.identity.clone(),
             place: self.options.place.clone(),
             net: self.options.net.clone(),
+            unproven: self.unproven(),
             tls: self.tls,
             driver: self.driver.clone(),
             settings: self.settings,
@@ -178,10 +183,7 @@ impl PairService {
             committed: Watched::new(node.committed_index()),
             contacts: Contacts::open(&self.options.pair_dir()),
             exchange: Default::default(),
-            started_ms,
-            clones: Default::default(),
-            unproven: crate::unproven::Unproven::open(&self.options.pair_dir(), peer, started_ms),
-            peer_tail: Default::default(),
+            clones: crate::clones::Clones::new(self.options.place.execution.now_ms()),
             peer_port: self.options.peer_port(),
             hellos: parking_lot::Mutex::default(),
             accepted_level: OnceLock::new(),
@@ -211,13 +213,11 @@ impl PairService {
             close: self.options.close_sessions,
         });
         ClusterHost::attach(&context, &node, self.seed);
-        // A node from before there were pairs: its log says in which epochs it was active.
-        let durable = self.state.unwrap_or(Durable { epoch: Epoch(end.epoch), was_active: true, ..Durable::default() });
-        let (log, (enable, enabled)) = (LogEnd { epoch: Epoch(end.epoch), index: end.index }, mpsc::channel(1));
+        let (enable, enabled) = mpsc::channel(1);
         let desk = Desk { context: context.clone(), node: node.clone(), invites: Arc::new(Invites::default()) };
         let handle = Group { context: context.clone(), node: node.clone(), desk, enable };
         let parts = DriverParts {
-            core: DataMember::new(context.member, durable, log, context.settings.latest().protocol()),
+            core: data_member(&context, self.state, LogEnd { epoch: Epoch(end.epoch), index: end.index }),
             context: context.clone(),
             node: node.clone(),
             durable: self.durable,
@@ -235,6 +235,13 @@ impl PairService {
         };
         Ok((runtime, handle))
     }
+}
+
+/// The protocol as the node left it.
+fn data_member(context: &Context, state: Option<Durable>, log: LogEnd) -> DataMember {
+    // A node from before there were pairs: its log says in which epochs it was active.
+    let durable = state.unwrap_or(Durable { epoch: log.epoch, was_active: true, ..Durable::default() });
+    DataMember::new(context.member, durable, log, context.settings.latest().protocol())
 }
 
 /// What to do with a member that does not know any more for whom it has voted.

@@ -22,6 +22,7 @@ pub(crate) enum FindingLevel {
 /// most urgent stands first. What `names` holds stands in brackets.
 ///
 /// Critical: `disk_full`, `disk_hangs`, `records_lost`, `records_unmerged` \[the directories or nodes\],
+/// `promoted_unproven` \[the other node\], `node_cloned` \[the nodes\],
 /// `no_active`, `not_taken_over` \[the silent node\], `isolated`, `state_differs`,
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
