@@ -62,6 +62,7 @@ pub(crate) struct Exchange {
     pub(crate) start_progress_ms: Mutex<BTreeMap<Member, u64>>,
     pub(crate) policies: PolicyStore,
     pub(crate) virtual_ip: VirtualIp,
+    pub(crate) peer_tail: crate::merging::PeerTail,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
