@@ -141,7 +141,12 @@ impl Replica {
             drop(self.projection);
         }
         let opened = reopen(dir);
-        assert_eq!(opened.outcome, OpenOutcome::Opened);
+        // A store that is dropped may write after its last sync.
+        assert!(
+            opened.outcome == OpenOutcome::Opened || !orderly && opened.outcome == OpenOutcome::Checked,
+            "{:?}",
+            opened.outcome
+        );
         let applied = opened.applied.index;
         let mut again = Self::new(opened);
         for entry in log.read_from(applied + 1).unwrap() {

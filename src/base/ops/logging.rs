@@ -157,7 +157,7 @@ fn is_module(target: &str) -> bool {
 /// Modules below `holdfast::` that are not in [`TARGETS`].
 const ROOT_MODULES: &str = "cli core limits server version web";
 /// The workspace's crates, without `holdfast_`.
-const CRATES: &str = "admin api archive assistants backup base bench brokers calls cells cluster compliance core limits media peer replication search services sfu sites store targets transfer";
+const CRATES: &str = "admin api archive assistants backup base bench brokers calls cells cluster compliance core limits media peer replication search services sfu sites store targets transfer virtual_ip";
 /// Libraries that a filter may name.
 const LIBRARIES: &str = "axum calamine globset h2 hyper hyper_util jiff ldap3 lettre mio opendal opendal_core opendal_layer_retry \
     opendal_service_fs opendal_service_s3 reqsign reqsign_aws_core reqsign_aws_v4 reqsign_core russh russh_sftp rustls self_update sled \
@@ -395,7 +395,7 @@ mod tests {
             assert_eq!(Vec::from_iter(unknown_modules(filter)), [named]);
         }
         for member in include_str!("../../../Cargo.toml").lines().filter_map(|line| line.strip_prefix("    \"src/")) {
-            assert!(is_module(&format!("holdfast_{}", member.trim_end_matches("\","))), "{member}");
+            assert!(is_module(&format!("holdfast_{}", member.trim_end_matches("\",").replace('-', "_"))), "{member}");
         }
         tracing::subscriber::with_default(
             tracing_subscriber::registry().with(parse_filter("warning").unwrap()),

@@ -9,6 +9,7 @@ pub(super) fn routes() -> Vec<Route> {
     let request = json!({
         "backup": "none", "target": "nowhere", "directory": "/nowhere", "key": "none", "signer": "nobody", "quarantine": "none",
         "data_dir": "/nowhere", "only_add": true, "skip_damaged_files": false,
+        "allow_former_members": false,
     });
     let loss = json!({"history": "none", "records": 1, "vanished": null});
     vec![
