@@ -736,7 +736,7 @@ fn server() -> Vec<Route> {
             "PATCH",
             "/admin/pair",
             Admin,
-            json!({"auto_promote": false, "reference": "", "heartbeat_ms": 250, "fail_after_ms": 1500, "solo_after_ms": 1000, "lease_ms": 2000, "promote_after_ms": 4000, "level_held": 0}),
+            json!({"auto_promote": false, "reference": "", "heartbeat_ms": 250, "fail_after_ms": 1500, "solo_after_ms": 1000, "lease_ms": 2000, "promote_after_ms": 4000, "level_held": 0, "virtual_ip": ""}),
         )),
         with_body("POST", "/admin/pair/invitations", Admin, json!({"kind": "witness"})),
         route("DELETE", "/admin/pair/members/{number}", Admin),
