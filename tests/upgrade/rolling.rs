@@ -131,7 +131,16 @@ async fn a_pair_of_the_released_version_is_upgraded_while_people_chat() {
         (view["settings"]["level"] == json!(LEVEL)).then_some(())
     })
     .await;
-    newer_command(&owner, place.path()).await.expect(200);
+    // The node adopts the level just after the settings show it.
+    until("the newer command is accepted", async || {
+        let answer = newer_command(&owner, place.path()).await;
+        if answer.status == 200 {
+            return Some(());
+        }
+        answer.refused(409, "upgrade_pending");
+        None
+    })
+    .await;
     load.until_more(100).await;
     book = load.stop().await.and(book);
     println!("{} acknowledged, longest silence {:?}, {:?}", book.acknowledged(), book.longest_silence(), book.failures);
