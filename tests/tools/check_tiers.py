@@ -14,7 +14,9 @@ from pathlib import Path
 TIERS = ["quick", "integration", "slow", "upgrade", "large-files"]
 
 # The only tests that may have #[ignore]: they measure.
-MANUAL = re.compile(r" (api::large|link::tests::speed|oplog::tests::measure)::")
+MANUAL = re.compile(
+    r" (api::large|link::tests::speed|oplog::tests::measure)::| cluster::splits::a_merge_is_measured_at_two_sizes$"
+)
 
 # The files that Vitest and the Makefile's `node --test` commands select.
 SELECTED_SCRIPTS = re.compile(
