@@ -43,8 +43,12 @@ export function failoverCases({ test, company, installation, model }) {
       await company.drain();
       const expected = { answered: /^First attempt$/, finishing: /^(First|Second) attempt$/ };
       for (const [step, { user, question }] of Object.entries(steps)) {
-        assert.match((await user.answerTo(question)).body, expected[step] ?? /^Second attempt$/, step);
-        assert.equal((await company.owner.list(`/audit?action=ai.use&actor=${user.id}`)).length, 1, step);
+        const { body } = await user.answerTo(question);
+        assert.match(body, expected[step] ?? /^Second attempt$/, step);
+        // If only the killed node logged the first answer, the merge drops that answer and audits its use.
+        const mayBeInTail = shape === "Pair" && fault === "kill -9" && step === "finishing" && body !== "First attempt";
+        const uses = (await company.owner.list(`/audit?action=ai.use&actor=${user.id}`)).length;
+        assert(uses === 1 || (mayBeInTail && uses === 2), `${step}: ${uses} audit records`);
       }
     });
   }
