@@ -134,6 +134,8 @@ pub(crate) const BACKUP_LISTED_FILES_MAX: u64 = 1_000;
 pub(crate) const RETENTION_LIST_BYTES_MAX: usize = 128 << 20;
 /// Retention lists in a repository. A restore falls back to an older one if the newest is damaged.
 pub(crate) const RETENTION_LISTS_KEPT: usize = 8;
+/// How far a restore moves a log's clock that is ahead. A clock that stands still needs 245 million records to get there.
+pub(crate) const RESTORE_CLOCK_STEP_MS: u64 = 60_000;
 /// The pause after reading the list from the state, as a multiple of the time that it took.
 pub(crate) const RETENTION_LIST_REST_FACTOR: u32 = 50;
 /// The coming runs of a schedule in which its longest gap is sought: more than a week of hourly ones.

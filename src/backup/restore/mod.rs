@@ -20,7 +20,7 @@ pub mod open;
 pub(crate) mod plan;
 mod purpose;
 mod removals;
-mod renumber;
+pub(crate) mod renumber;
 mod resume;
 mod retention;
 pub mod returning;
@@ -312,7 +312,8 @@ fn build_and_place(
     if matches!(opened, Err(RestoreError::Target(_))) {
         staging.keep();
     }
-    let (opened, lists) = opened?;
+    let (opened, mut lists) = opened?;
+    lists.fit_to(opened.node.projection()).map_err(RestoreError::state)?;
 
     if let Some(skipped) = &source.skipped {
         checked.blobs.retain(|blob| !skipped.lock().contains(&blob.hash));

@@ -331,6 +331,7 @@ pub(super) fn begin_again(
         drop(opened);
         start(dir, cluster_of(plan)?, number)?.0
     };
+    node.advance_clock(listed.first_unused_ms(node.log().last_position().hlc.unix_ms()));
     let note = NoteRestore { backup: plan.newest().name(), index, at_ms, by, new_ca };
     let noted =
         note_restore(&node, epoch, note, retention).and_then(|()| remaining(&node, tally).map_err(RestoreError::state));

@@ -1,7 +1,7 @@
 //! What a restore removes again, because it was erased or has expired since the restored moment. Must never name an erased person:
 //! the report is stored.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_core::command::Command;
 use holdfast_core::erasure::row::Erased;
@@ -13,6 +13,8 @@ use holdfast_core::rows::{self, Value};
 use holdfast_core::view::{View, ViewError};
 
 use super::Plan;
+use super::renumber::id_ms;
+use crate::limits::RESTORE_CLOCK_STEP_MS;
 
 /// "1 message", "2 messages".
 pub(super) fn counted(count: u64, noun: &str) -> String {
@@ -25,13 +27,17 @@ pub(super) struct Listed {
     erased: BTreeMap<u64, Erased>,
     /// By channel: messages from before this time have expired.
     floors_ms: BTreeMap<u64, u64>,
+    /// The times of the IDs that the lists have entries for.
+    ids_ms: BTreeSet<u64>,
 }
 
 impl Listed {
     pub(super) fn of<'a>(lists: impl Iterator<Item = &'a Manifest>) -> Self {
         let mut listed = Self::default();
         for entry in lists.flat_map(|list| &list.entries) {
-            match Key::decode(&entry.key).map(|key| (key, Value::decode(&key, &entry.value))) {
+            let key = Key::decode(&entry.key);
+            listed.ids_ms.extend(key.map(|key| id_ms(key.rank() as u64)));
+            match key.map(|key| (key, Value::decode(&key, &entry.value))) {
                 Some((Key::Erased(user), Ok(Value::Erased(order)))) => {
                     listed.erased.insert(user.0, Erased { at_ms: order.at_ms, messages: order.messages });
                 }
@@ -42,6 +48,17 @@ impl Listed {
             }
         }
         listed
+    }
+
+    /// Where the clock of a restored log continues. One that is ahead stands still, and would repeat the IDs of the lost history: a new
+    /// user with the ID of an erased one would be erased too.
+    pub(super) fn first_unused_ms(&self, log_ms: u64) -> u64 {
+        let now_ms = holdfast_base::clock::now_ms();
+        let next_ms = if log_ms > now_ms { log_ms + RESTORE_CLOCK_STEP_MS } else { now_ms };
+        // An earlier restore has taken the same step.
+        self.ids_ms.range(next_ms..).fold(next_ms, |next_ms, listed_ms| {
+            if *listed_ms < next_ms + RESTORE_CLOCK_STEP_MS { listed_ms + 1 } else { next_ms }
+        })
     }
 
     /// The warnings of a preview. It does not open the state, so it cannot count messages.

@@ -28,7 +28,7 @@ const TIME_SHIFT: u32 = 22;
 const NODE_SHIFT: u32 = 12;
 const NODE_MASK: u64 = 0xf << NODE_SHIFT;
 /// Marks an ID that does not come from the clock.
-const DERIVED: u64 = 1 << 63;
+pub(crate) const DERIVED: u64 = 1 << 63;
 
 /// The kinds of rows that give an ID its meaning, each before those that refer to it.
 const KINDS: [Key; 7] = [
@@ -87,14 +87,18 @@ impl Subject {
     }
 }
 
+/// The time of the log's clock that an ID was made at.
+pub(crate) const fn id_ms(id: u64) -> u64 {
+    (id >> TIME_SHIFT) + ID_EPOCH_MS
+}
+
 /// A record that arrived in a diverged tail has the time of its ID, whatever the real clock said.
-const fn is_redated(id: u64, one_ms: u64, other_ms: u64) -> bool {
-    let id_ms = (id >> TIME_SHIFT) + ID_EPOCH_MS;
-    one_ms == id_ms || other_ms == id_ms
+pub(crate) const fn is_redated(id: u64, one_ms: u64, other_ms: u64) -> bool {
+    one_ms == id_ms(id) || other_ms == id_ms(id)
 }
 
 /// The ID that replaces another, without its node. It lies at the time of creation, which the server's clock has passed.
-fn replacement(id: u64, created_ms: u64) -> u64 {
+pub(crate) fn replacement(id: u64, created_ms: u64) -> u64 {
     const LOW: u64 = (1 << TIME_SHIFT) - 1;
     // Imported history may be older than any ID.
     let at_ms = if created_ms < ID_EPOCH_MS { ID_EPOCH_MS + (created_ms ^ id >> TIME_SHIFT) % LOW } else { created_ms };
@@ -295,10 +299,23 @@ pub(super) struct Renumbered<'a> {
 impl<'a> Renumbered<'a> {
     /// Reads all messages of both states.
     pub(super) fn new(source: &'a dyn View, live: &dyn View, now_ms: u64) -> Result<Self> {
+        Self::of_rows(source, None, live, now_ms)
+    }
+
+    /// With `foreign`, the source is a copy of the server's state, and only these rows are from another history.
+    pub(super) fn of_rows(
+        source: &'a dyn View,
+        foreign: Option<&HashSet<Key>>,
+        live: &dyn View,
+        now_ms: u64,
+    ) -> Result<Self> {
         let (numbers, mut changed) = (Numbers::find(source, live, now_ms)?, BTreeMap::new());
         let kinds = Key::ENDS.iter().filter(|_| !numbers.0.is_empty());
         for found in kinds.flat_map(|(first, last)| scan::values(source, *first..=*last)) {
             let (key, value) = found?;
+            if foreign.is_some_and(|foreign| !foreign.contains(&key)) {
+                continue;
+            }
             let (new_key, new_value) = (numbers.key(key), numbers.value(value.clone()));
             if new_key != key || new_value != value {
                 changed.entry(key).or_insert(None);

@@ -1,6 +1,7 @@
 //! Finds the retention lists that a restore applies, so that an old backup brings nothing back and forgets no hold. An unusable list
 //! must never prevent the restore, nor pass unmentioned.
 
+use std::collections::BTreeSet;
 use std::io::ErrorKind;
 
 use holdfast_base::ops::restore_purpose::is_rehearsal;
@@ -65,6 +66,21 @@ impl Lists {
             found.warnings.push(text.to_owned());
         }
         Ok(found)
+    }
+
+    /// Leaves out what does not provably mean the restored state's user or conversation.
+    pub(super) fn fit_to(&mut self, restored: &dyn View) -> Result<(), ViewError> {
+        let mut unproven = BTreeSet::new();
+        for list in &mut self.lists {
+            let doubtful = list.fit_to(restored)?;
+            list.leave_out(&doubtful);
+            unproven.extend(doubtful);
+        }
+        if !unproven.is_empty() {
+            let ids = Vec::from_iter(unproven.iter().map(u64::to_string)).join(", ");
+            self.warnings.push(format!("These users or conversations were created while the log's clock was ahead, so the retention list may mean others with the same IDs: {ids}. Their erasures, expiry, policies and duties from after the restored moment are not applied: check them before users sign in."));
+        }
+        Ok(())
     }
 
     /// The erasures and floors that the lists have.

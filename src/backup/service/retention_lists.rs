@@ -15,7 +15,7 @@ use super::{BackupService, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
-use crate::retention_list::{Origin, RetentionList, folder, local_path};
+use crate::retention_list::{Origin, RetentionList, Subjects, folder, local_path};
 
 /// What this node has stored.
 #[derive(Default)]
@@ -61,7 +61,13 @@ impl BackupService {
         let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
         let origin = Origin { cluster: options.cluster.to_vec(), restore, epoch: applied.epoch, index: applied.index };
         current.take_if(|list| list.manifest != manifest);
-        let list = current.get_or_insert_with(|| Arc::new(RetentionList { origin, manifest }));
+        let list = match &mut *current {
+            Some(list) => list,
+            None => {
+                let subjects = Subjects::read(view, &manifest)?;
+                current.insert(Arc::new(RetentionList { origin, manifest, subjects }))
+            }
+        };
         Ok(RetentionList::read_local(&options.data).is_ok_and(|local| local == **list)
             || list.write_local(&options.data).is_ok())
     }

@@ -408,6 +408,11 @@ impl Node {
         opened
     }
 
+    /// Moves the log's clock forward, so that no ID from before this time is handed out any more.
+    pub fn advance_clock(&self, unix_ms: u64) {
+        self.shared.queue.advance(unix_ms);
+    }
+
     /// Takes no writes any more. When this returns nothing of this node's own is appended any more; whoever waits for an
     /// answer is told `not_active`. Blocks while an append is on its way.
     pub fn step_down(&self) {

@@ -138,6 +138,11 @@ impl Queue {
         Ok(())
     }
 
+    pub(super) fn advance(&self, unix_ms: u64) {
+        let mut waiting = self.waiting.lock();
+        waiting.clock = waiting.clock.next(unix_ms);
+    }
+
     /// Takes no proposals until the next `open`. Returns those that waited.
     pub(super) fn shut(&self) -> Vec<Proposal> {
         let mut waiting = self.waiting.lock();

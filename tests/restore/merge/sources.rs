@@ -101,14 +101,14 @@ async fn a_state_whose_records_the_log_has_lost_is_merged() {
 }
 
 /// Archives a stopped node's log from `fork` on, as a returning node does.
-fn archive(data: &Path, fork: u64, dir: &Path) {
+pub(super) fn archive(data: &Path, fork: u64, dir: &Path) {
     std::fs::create_dir_all(dir).unwrap();
     let (node, mut file) = (open_offline(data), std::fs::File::create(dir.join("tail.jsonl")).unwrap());
     holdfast::oplog::archive_tail(node.log(), fork, &mut file).unwrap();
     node.stop(std::time::Duration::ZERO);
 }
 
-fn last_index(data: &Path) -> u64 {
+pub(super) fn last_index(data: &Path) -> u64 {
     holdfast::oplog::read_last_position(&data.join("log")).unwrap().index
 }
 

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use holdfast_core::retention::manifest::Manifest;
+use holdfast_core::view::View;
 
 use super::history::{Contents, History};
 use super::{BackupSource, Job, MergeReason, Result, other_installation};
@@ -26,21 +27,25 @@ pub(super) fn merge(job: &mut Job<'_>, backup: &BackupSource, scratch: &Path) ->
     source.set_total(checked.bytes);
     check_room(scratch, checked.unpacked_bytes())?;
     let opened = build_and_open(&source, &checked, scratch)?;
-    let later = later_removals(job, backup, &checked.plan)?;
+    let later = later_removals(job, backup, (&checked.plan, opened.node.projection()))?;
     let contents = Contents::Repository(place, &backup.keys);
     let state = Renumbered::new(opened.node.projection(), job.live.projection(), holdfast_base::clock::now_ms())?;
     job.merge_history(&History::new(&state, contents, &later, job.live.projection())?)
 }
 
 /// The erasures and floors that followed the backup. All kept lists count, because the newest may be the running server's.
-fn later_removals(job: &mut Job<'_>, backup: &BackupSource, plan: &Plan) -> Result<Manifest> {
+fn later_removals(job: &mut Job<'_>, backup: &BackupSource, (plan, state): (&Plan, &dyn View)) -> Result<Manifest> {
     let (place, cluster, mut all) = (backup.repository.place(), job.options.cluster, Manifest::default());
     let own_restores = plan.list_restores.iter().filter(|(_, is_own)| *is_own).map(|(restore, _)| Some(*restore));
     for folder in own_restores.chain([None]).map(retention_list::folder) {
         let paths = retention_list::newest_first(place, &folder, &cluster).map_err(RestoreError::Target)?;
         for (age, path) in paths.take(limits::RETENTION_LISTS_KEPT).enumerate() {
             match RetentionList::fetch(place, &path, &backup.signer, &backup.keys) {
-                Ok(list) => all.entries.extend(list.manifest.entries),
+                Ok(mut list) => {
+                    // A doubtful entry stays: the merge only withholds what it names.
+                    list.fit_to(state)?;
+                    all.entries.extend(list.manifest.entries);
+                }
                 Err(BackupError::Target(error)) => return Err(RestoreError::Target(error)),
                 Err(error) => {
                     tracing::warn!(%error, "the merge cannot read a retention list");

@@ -213,7 +213,7 @@ impl Reader<'_, '_> {
         totals.leave_out(MergeReason::RecordsUnplaced, replay.unplaced);
         totals.leave_out(MergeReason::Unreadable, replay.unreadable);
         let (contents, live) = (Contents::Directories(&self.blobs), self.job.live.projection());
-        let state = Renumbered::new(&replay.state, live, holdfast_base::clock::now_ms())?;
+        let state = Renumbered::of_rows(&replay.state, replay.written.as_ref(), live, holdfast_base::clock::now_ms())?;
         let mut history = History::new(&state, contents, &Manifest::default(), live)?;
         history.maybe_deleted = replay.maybe_deleted.iter().map(|id| state.id(*id)).collect();
         self.job.merge_history(&history)

@@ -59,6 +59,8 @@ pub(super) struct Replay {
     sent: HashMap<ChannelId, Vec<(u64, u64)>>,
     /// The IDs of unplaced records that name something else in the state, and of the records that depend on them.
     taken: HashSet<u64>,
+    /// If the state is a copy of the server's: the rows that the records have written.
+    pub(super) written: Option<HashSet<Key>>,
     pub(super) maybe_deleted: HashSet<u64>,
     pub(super) unplaced: u64,
     pub(super) unreadable: u64,
@@ -67,13 +69,13 @@ pub(super) struct Replay {
 impl Replay {
     /// The records follow this state.
     pub(super) fn exact(state: Projection) -> Self {
-        let (machine, threads, sent, taken, maybe_deleted) = Default::default();
-        Self { state, machine, heads: None, threads, sent, taken, maybe_deleted, unplaced: 0, unreadable: 0 }
+        let (machine, threads, sent, taken, written, maybe_deleted) = Default::default();
+        Self { state, machine, heads: None, threads, sent, taken, written, maybe_deleted, unplaced: 0, unreadable: 0 }
     }
 
-    /// The state is of another history.
+    /// The state is a copy of the server's, which is of another history.
     pub(super) fn unplaced(state: Projection) -> Self {
-        Self { heads: Some(Heads::default()), ..Self::exact(state) }
+        Self { heads: Some(Heads::default()), written: Some(HashSet::new()), ..Self::exact(state) }
     }
 
     /// The state after the record `last`; `None` if the records do not lead there.
@@ -135,6 +137,9 @@ impl Replay {
         let applied = self.machine.apply(&usable, &self.state).map_err(not_applied)?;
         let is_send = matches!(command, Command::SendMessage(_) | Command::SendAndCopy(_) | Command::SendTranscript(_));
         self.unplaced += u64::from(applied.outcome.is_err() && (is_send || is_history(&command)));
+        if let Some(written) = &mut self.written {
+            written.extend(applied.writes.iter().map(|write| write.key));
+        }
         for write in applied.writes.iter().filter(|write| write.before.is_none()) {
             if let (Key::Message(stream, _), Some(Value::Message(row))) = (write.key, &write.after) {
                 self.sent.entry(command.facts().channel.unwrap_or(stream)).or_default().push((row.sender, row.id));

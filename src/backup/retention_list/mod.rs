@@ -1,6 +1,8 @@
 //! The list of policies, floors, holds and erased users, which outlives a restore to an earlier time. A repository has it signed in
 //! `retention/`, and a data directory in `backup/retention-list`. Must never accept a list of another signer or installation.
 
+mod subjects;
+
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -8,6 +10,7 @@ use holdfast_base::ops::durable_file::write_private;
 use holdfast_core::retention::manifest::Manifest;
 use prost::Message as _;
 
+pub(crate) use self::subjects::Subjects;
 use crate::BackupError;
 use crate::crypt::{Encrypting, Identity, Recipient, decrypt};
 use crate::limits::{RETENTION_LIST_BYTES_MAX, RETENTION_LISTS_KEPT};
@@ -35,6 +38,8 @@ pub(crate) struct RetentionList {
     pub(crate) origin: Origin,
     #[prost(message, required, tag = "2")]
     pub(crate) manifest: Manifest,
+    #[prost(message, required, tag = "3")]
+    pub(crate) subjects: Subjects,
 }
 
 /// A list in a repository.
@@ -42,7 +47,7 @@ pub(crate) struct RetentionList {
 struct Sealed {
     #[prost(message, required, tag = "1")]
     origin: Origin,
-    /// The [`Manifest`].
+    /// The [`Manifest`], followed by its [`Subjects`].
     #[prost(bytes = "vec", tag = "2")]
     content: Vec<u8>,
     #[prost(bool, tag = "3")]
@@ -137,7 +142,9 @@ impl RetentionList {
             let encrypted = std::mem::take(&mut content);
             decrypt(&encrypted[..], keys)?.read_to_end(&mut content).map_err(|error| unusable(path, &error))?;
         }
-        Ok(Self { origin, manifest: Manifest::decode(&content[..]).map_err(|error| unusable(path, &error))? })
+        let parts = Manifest::decode(&content[..]).and_then(|manifest| Ok((manifest, Subjects::decode(&content[..])?)));
+        let (manifest, subjects) = parts.map_err(|error| unusable(path, &error))?;
+        Ok(Self { origin, manifest, subjects })
     }
 
     /// Stores it, unless the repository's newest list is intact and the same or later.
@@ -147,7 +154,8 @@ impl RetentionList {
         signer: &Signer,
         recipients: &[Recipient],
     ) -> Result<(), BackupError> {
-        let (place, mut content) = (repository.place(), self.manifest.encode_to_vec());
+        let place = repository.place();
+        let mut content = [self.manifest.encode_to_vec(), self.subjects.encode_to_vec()].concat();
         let keys: String = recipients.iter().map(ToString::to_string).collect();
         // With the secret key in it, the name does not confirm a guess at who is on hold.
         let digest = blake3::hash(&[signer.pkcs8(), keys.as_bytes(), &content].concat()).to_hex();
