@@ -118,8 +118,8 @@ mod tests {
     use holdfast_core::ids::{ID_EPOCH_MS, first_id_at};
     use holdfast_core::retention::manifest;
     use holdfast_core::retention::row::Hold;
-    use holdfast_core::view::Changes;
-    use holdfast_store::projection::MemoryView;
+    use holdfast_core::view::Write;
+    use holdfast_store::projection::memory_view::MemoryView;
 
     use super::*;
 
@@ -127,9 +127,9 @@ mod tests {
     /// From a clock that is a day ahead.
     const ID: u64 = first_id_at(NOW_MS + 86_400_000);
 
-    fn state(rows: impl IntoIterator<Item = (Key, Value)>) -> Changes<'static> {
-        let mut state = Changes::new(Box::leak(Box::<MemoryView>::default()));
-        rows.into_iter().for_each(|(key, value)| state.put(key, value).unwrap());
+    fn state(rows: impl IntoIterator<Item = (Key, Value)>) -> MemoryView {
+        let mut state = MemoryView::new();
+        state.commit(&Vec::from_iter(rows.into_iter().map(|(key, row)| Write { key, before: None, after: Some(row) })));
         state
     }
 
