@@ -11,7 +11,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use holdfast_api::{ApiError, App};
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::job::{PANICKED, guard_async};
+use holdfast_base::ops::job::{JobSlot, PANICKED, guard_async};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::command::{Command, SetPassword};
 use holdfast_core::ids::UserId;
@@ -57,14 +57,9 @@ struct Job {
     role: Role,
     created: u64,
     result: Option<ImportReport>,
-    cancel: CancellationToken,
 }
 
 impl Job {
-    fn is_running(&self) -> bool {
-        self.status.state == WorkState::Running
-    }
-
     fn forget_result(&mut self) {
         (self.result, self.status.has_result) = (None, false);
     }
@@ -81,13 +76,13 @@ pub(crate) struct JobSummary {
 }
 
 impl JobSummary {
-    fn of(jobs: &BTreeMap<UserId, Job>, user: UserId, role: Role) -> Self {
+    fn of(jobs: &BTreeMap<UserId, JobSlot<Job>>, user: UserId, role: Role) -> Self {
         let own = jobs.get(&user);
+        let has_passwords = |job: &Job| job.role <= role && job.result.iter().any(ImportReport::has_passwords);
         Self {
-            started_ms: own.map(|job| job.status.started_ms),
-            is_running: jobs.values().any(Job::is_running),
-            has_unsaved_passwords: own
-                .is_some_and(|job| job.role <= role && job.result.iter().any(ImportReport::has_passwords)),
+            started_ms: own.and_then(|slot| slot.read(|job| job.status.started_ms)),
+            is_running: jobs.values().any(JobSlot::is_running),
+            has_unsaved_passwords: own.and_then(|slot| slot.read(has_passwords)).unwrap_or(false),
         }
     }
 
@@ -107,7 +102,7 @@ impl JobSummary {
 
 /// The latest import of each admin on this node. One runs at a time. Clones share it.
 #[derive(Clone, Default)]
-pub(crate) struct ImportJobs(Arc<Mutex<BTreeMap<UserId, Job>>>);
+pub(crate) struct ImportJobs(Arc<Mutex<BTreeMap<UserId, JobSlot<Job>>>>);
 
 impl ImportJobs {
     /// Starts the import of a list without problems.
@@ -129,8 +124,9 @@ impl ImportJobs {
             has_result: false,
         };
         let cancel = app.stopping.child_token();
-        jobs.insert(user, Job { status, role, created: 0, result, cancel: cancel.clone() });
-        tokio::spawn(Run { app: app.clone(), jobs: self.clone(), import, people, passwords, cancel }.run());
+        let slot = JobSlot::running(Job { status, role, created: 0, result }, cancel.clone());
+        jobs.insert(user, slot.clone());
+        tokio::spawn(Run { app: app.clone(), slot, import, people, passwords, cancel }.run());
         Ok(())
     }
 
@@ -141,30 +137,37 @@ impl ImportJobs {
 
     /// The caller's latest import.
     pub(crate) fn status(&self, caller: Caller) -> Option<ImportJob> {
-        self.0.lock().get(&caller.user()).map(|job| job.status.clone())
+        self.0.lock().get(&caller.user())?.read(|job| job.status.clone())
     }
 
     /// Stops the running import after its current batch; `false` if none runs.
     pub(crate) fn cancel(&self) -> bool {
-        self.0.lock().values().find(|job| job.is_running()).map(|job| job.cancel.cancel()).is_some()
+        self.0.lock().values().find(|slot| slot.is_running()).map(JobSlot::cancel).is_some()
     }
 
     /// The result of the caller's latest import, once it has ended.
     pub(crate) fn result(&self, app: &App, caller: Caller) -> Result<ImportReport, ApiError> {
-        let (role, jobs) = (role_of(app, caller)?, self.0.lock());
-        let job = jobs.get(&caller.user()).filter(|job| job.status.has_result).ok_or_else(ApiError::not_found)?;
-        job.result.clone().filter(|_| job.role <= role).ok_or_else(ApiError::forbidden)
+        let role = role_of(app, caller)?;
+        let result = |job: &Job| job.result.clone().filter(|_| job.role <= role);
+        self.with_result(caller)
+            .and_then(|slot| slot.read(result))
+            .ok_or_else(ApiError::not_found)?
+            .ok_or_else(ApiError::forbidden)
+    }
+
+    fn with_result(&self, caller: Caller) -> Option<JobSlot<Job>> {
+        self.0.lock().get(&caller.user()).filter(|slot| slot.read(|job| job.status.has_result) == Some(true)).cloned()
     }
 
     /// Discards that result; `false` if there is none.
     pub(crate) fn forget_result(&self, caller: Caller) -> bool {
-        self.0.lock().get_mut(&caller.user()).filter(|job| job.status.has_result).map(Job::forget_result).is_some()
+        self.with_result(caller).map(|slot| slot.update(Job::forget_result)).is_some()
     }
 
     /// The imports for the list of jobs.
     pub(crate) fn work(&self) -> Vec<Work> {
-        let work = |(user, job): (&UserId, &Job)| {
-            let (status, is_running) = (&job.status, job.is_running());
+        let work = |user: &UserId, job: &Job| {
+            let (status, is_running) = (&job.status, job.status.state == WorkState::Running);
             Work {
                 id: format!("{}-{user}", WorkName::PeopleImport.code()),
                 about: Some(status.file.clone()),
@@ -182,14 +185,14 @@ impl ImportJobs {
                 ..Work::new(WorkName::PeopleImport, status.state)
             }
         };
-        self.0.lock().iter().map(work).collect()
+        self.0.lock().iter().filter_map(|(user, slot)| slot.read(|job| work(user, job))).collect()
     }
 }
 
 /// A running import.
 struct Run {
     app: App,
-    jobs: ImportJobs,
+    slot: JobSlot<Job>,
     import: Import,
     people: Vec<Person>,
     /// In the order of `people`.
@@ -203,19 +206,16 @@ impl Run {
         if let Err(error) = &outcome {
             tracing::error!(code = error.code(), detail = error.detail(), "the import of people failed");
         }
-        let Self { app, jobs, import, people, passwords, .. } = self;
+        let Self { app, slot, people, passwords, .. } = self;
         drop((people, passwords));
-        let (user, ended_ms) = (import.caller.user(), Some(now_ms()));
-        if let Some(job) = jobs.0.lock().get_mut(&user) {
-            let status = &mut job.status;
+        slot.end(|Job { status, .. }| {
             status.code = outcome.as_ref().err().map(|error| error.code().to_owned());
-            (status.state, status.ended_ms, status.has_result) = (outcome.unwrap_or(WorkState::Failed), ended_ms, true);
-        }
+            (status.state, status.ended_ms, status.has_result) =
+                (outcome.unwrap_or(WorkState::Failed), Some(now_ms()), true);
+        });
         let kept = tokio::time::sleep(Duration::from_secs(limits::IMPORT_RESULT_KEPT_SECONDS));
         app.stopping.run_until_cancelled(kept).await;
-        if let Some(job) = jobs.0.lock().get_mut(&user).filter(|job| job.status.ended_ms == ended_ms) {
-            job.forget_result();
-        }
+        slot.update(Job::forget_result);
     }
 
     async fn import_all(&self) -> Result<WorkState, ApiError> {
@@ -231,7 +231,7 @@ impl Run {
             let is_due = since.elapsed() >= Duration::from_millis(limits::IMPORT_BATCH_MS_MAX);
             if is_due || batch.len() >= limits::IMPORT_BATCH_PEOPLE_MAX || at + 1 == self.people.len() {
                 self.store_with_retries(&mut batch).await?;
-                self.update(|job| job.status.done = at as u64 + 1);
+                self.slot.update(|job| job.status.done = at as u64 + 1);
                 since = Instant::now();
             }
         }
@@ -275,17 +275,11 @@ impl Run {
     }
 
     fn record(&self, at: usize) {
-        self.update(|job| {
+        self.slot.update(|job| {
             if let Some(result) = &mut job.result {
                 result.add(&self.people[at], &self.passwords[at]);
                 job.created = result.created;
             }
         });
-    }
-
-    fn update(&self, change: impl FnOnce(&mut Job)) {
-        if let Some(job) = self.jobs.0.lock().get_mut(&self.import.caller.user()) {
-            change(job);
-        }
     }
 }

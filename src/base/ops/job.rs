@@ -64,11 +64,37 @@ impl<S> Clone for JobSlot<S> {
     }
 }
 
-impl<S: Clone> JobSlot<S> {
+impl<S> JobSlot<S> {
+    /// A slot with a running job that `cancel` stops.
+    #[must_use]
+    pub fn running(status: S, cancel: CancellationToken) -> Self {
+        Self(Arc::new(Mutex::new(Latest { status: Some(status), cancel: Some(cancel) })))
+    }
+
+    /// A slot with the status of a job that has ended, if there was one.
+    #[must_use]
+    pub fn ended(status: Option<S>) -> Self {
+        Self(Arc::new(Mutex::new(Latest { status, cancel: None })))
+    }
+
     /// `None` if there was no job since the server started.
     #[must_use]
-    pub fn status(&self) -> Option<S> {
-        self.0.lock().status.clone()
+    pub fn status(&self) -> Option<S>
+    where
+        S: Clone,
+    {
+        self.read(S::clone)
+    }
+
+    /// A part of the status.
+    pub fn read<R>(&self, part: impl FnOnce(&S) -> R) -> Option<R> {
+        self.0.lock().status.as_ref().map(part)
+    }
+
+    /// Whether a job has begun and not ended.
+    #[must_use]
+    pub fn is_running(&self) -> bool {
+        self.0.lock().cancel.is_some()
     }
 
     /// Takes the slot for a job that `cancel` stops. Returns false if one is running.

@@ -44,7 +44,7 @@ impl Exporter<'_> {
     /// Adds a channel's messages to the job's total, and returns its last `seq`.
     pub(super) fn plan_channel(&self, id: ChannelId) -> Result<u64, ApiError> {
         let (first_seq, last_seq) = (floor::first_seq(self.view, id)?, head(self.view, id)?.last_seq);
-        self.job.status.lock().total += (last_seq + 1).saturating_sub(first_seq);
+        self.job.slot.update(|job| job.total += (last_seq + 1).saturating_sub(first_seq));
         Ok(last_seq)
     }
 

@@ -9,11 +9,10 @@ use holdfast_api::{ApiError, App};
 use holdfast_archive::native::Counts;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
-use holdfast_base::ops::job::{self, PANICKED};
+use holdfast_base::ops::job::{self, JobSlot, PANICKED};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::compliance::commands::{Action, ExportNote, ExportScope};
 use holdfast_services::actions::Caller;
-use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Semaphore, oneshot};
 use tokio_util::sync::CancellationToken;
@@ -111,7 +110,8 @@ pub(super) fn random_bytes<const N: usize>() -> Result<[u8; N], ApiError> {
 
 pub(super) struct Job {
     pub(super) caller: Caller,
-    pub(super) status: Mutex<ExportJob>,
+    pub(super) slot: JobSlot<ExportJob>,
+    /// Also deletes the result.
     pub(super) cancel: CancellationToken,
     /// Set once the export is in the audit log.
     pub(super) file: OnceLock<File>,
@@ -119,7 +119,7 @@ pub(super) struct Job {
 
 impl Job {
     pub(super) fn status(&self) -> ExportJob {
-        self.status.lock().clone()
+        self.slot.status().unwrap_or_default()
     }
 
     pub(super) fn check_cancelled(&self) -> Result<(), ApiError> {
@@ -132,14 +132,14 @@ impl Job {
     /// Waits for its turn in `queue`, runs, and records the outcome.
     pub(super) async fn run(self: &Arc<Self>, app: App, disk: Arc<DiskWatch>, queue: &Semaphore) {
         let Some(_turn) = self.cancel.run_until_cancelled(queue.acquire()).await else { return };
-        self.status.lock().state = ExportState::Running;
+        self.slot.update(|job| job.state = ExportState::Running);
         let ended = self.export(&app, disk).await.unwrap_or_else(|error| {
             tracing::warn!(code = error.code(), detail = error.detail(), "an export did not finish");
             let (code, detail) = (Some(error.code().to_owned()), Some(error.detail().to_owned()));
             ExportJob { state: ExportState::Failed, code, detail, ..self.status() }
         });
-        *self.status.lock() =
-            ExportJob { ended_ms: Some(now_ms()), expires_ms: Some(now_ms() + EXPORT_KEEP_MS), ..ended };
+        let (ended_ms, expires_ms) = (Some(now_ms()), Some(now_ms() + EXPORT_KEEP_MS));
+        self.slot.end(|job| *job = ExportJob { ended_ms, expires_ms, ..ended });
     }
 
     async fn export(self: &Arc<Self>, app: &App, disk: Arc<DiskWatch>) -> Result<ExportJob, ApiError> {

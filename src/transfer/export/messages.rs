@@ -49,7 +49,7 @@ impl Exporter<'_> {
             for remainder in resumed.into_iter().chain(started) {
                 waiting.extend(self.write_replies(remainder, seq)?.map(|rest| (rest.thread, rest)));
             }
-            self.job.status.lock().done = done + (seq + 1).saturating_sub(first_seq);
+            self.job.slot.update(|job| job.done = done + (seq + 1).saturating_sub(first_seq));
         }
         // Their copies were sent after the export started.
         waiting.into_values().try_for_each(|remainder| self.write_replies(remainder, u64::MAX).map(drop))

@@ -143,7 +143,7 @@ impl<'a> Output<'a> {
                 .try_for_each(File::sync_data)
                 .map_err(io_error)?;
             let bytes = self.archive.metadata().map_err(io_error)?.len();
-            self.job.status.lock().bytes = bytes;
+            self.job.slot.update(|job| job.bytes = bytes);
             self.require_space(EXPORT_SYNC_BYTES)?;
         }
         self.job.check_cancelled()

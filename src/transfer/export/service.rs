@@ -14,6 +14,7 @@ use holdfast_api::{ApiError, App};
 use holdfast_base::blobs::BlobHash;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::DiskWatch;
+use holdfast_base::ops::job::JobSlot;
 use holdfast_base::ops::work::Work;
 use holdfast_base::rate_limit::Buckets;
 use holdfast_core::compliance::commands::{Action, ExportNote, ExportScope};
@@ -80,7 +81,8 @@ impl Exports {
             self.ask(app, node, caller.user(), Operation::Delete).await?;
         }
         let cancel = app.stopping.child_token();
-        let job = Arc::new(Job { caller, status: Mutex::new(status.clone()), cancel, file: OnceLock::new() });
+        let slot = JobSlot::running(status.clone(), cancel.clone());
+        let job = Arc::new(Job { caller, slot, cancel, file: OnceLock::new() });
         if let Some(concurrent) = self.0.jobs.lock().insert(caller.user(), Arc::clone(&job)) {
             concurrent.cancel.cancel();
         }

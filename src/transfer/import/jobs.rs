@@ -8,7 +8,7 @@ use holdfast_archive::Archive;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::disk::{DiskReserve, DiskState, DiskWatch};
 use holdfast_base::ops::durable_file::create_private_dir;
-use holdfast_base::ops::job::{self, PANICKED};
+use holdfast_base::ops::job::{self, JobSlot, PANICKED};
 use holdfast_base::ops::work::{Work, WorkName, WorkProgress, WorkState, WorkUnit};
 use holdfast_core::chat::history;
 use holdfast_core::keys::Key;
@@ -38,8 +38,9 @@ struct Shared {
 }
 
 struct State {
-    job: Option<HistoryImportJob>,
-    running: Option<Target>,
+    slot: JobSlot<HistoryImportJob>,
+    /// Of the running job.
+    progress: Option<Arc<Mutex<Progress>>>,
     /// The archive as a dry run has read it, so that the next run need not read it again.
     read: Option<Archive>,
 }
@@ -53,8 +54,8 @@ impl HistoryImportJob {
 
 impl State {
     fn current_job(&self) -> Option<HistoryImportJob> {
-        let job = self.job.clone()?;
-        let Some(progress) = self.running.as_ref().map(|target| *target.progress.lock()) else { return Some(job) };
+        let job = self.slot.status()?;
+        let Some(progress) = self.progress.as_ref().map(|progress| *progress.lock()) else { return Some(job) };
         let Progress { phase, done, total, .. } = progress;
         Some(HistoryImportJob { phase, done: done.min(total), total, seconds_left: progress.seconds_left(), ..job })
     }
@@ -70,8 +71,8 @@ impl Imports {
         if let Some(job) = job.as_mut().filter(|job| job.state == JobState::Running) {
             job.fail(&interrupted());
         }
-        let imports =
-            Self(Arc::new(Shared { app, folder, disk, state: Mutex::new(State { job, running: None, read: None }) }));
+        let state = Mutex::new(State { slot: JobSlot::ended(job), progress: None, read: None });
+        let imports = Self(Arc::new(Shared { app, folder, disk, state }));
         tokio::spawn(imports.0.app.stopping.clone().run_until_cancelled_owned(imports.clone().watch_finish()));
         imports
     }
@@ -103,7 +104,7 @@ impl Imports {
 
     fn idle(&self) -> Result<MutexGuard<'_, State>> {
         let busy = || ApiError::new(StatusCode::CONFLICT, "import_running", "Another import is running.");
-        Some(self.0.state.lock()).filter(|state| state.running.is_none()).ok_or_else(busy)
+        Some(self.0.state.lock()).filter(|state| !state.slot.is_running()).ok_or_else(busy)
     }
 
     /// The archive, the latest job, and whether an import waits to be finished.
@@ -156,7 +157,7 @@ impl Imports {
         let (mut state, folder) = (self.idle()?, &self.0.folder);
         if folder.upload().is_none() || folder.request().as_ref() != Some(request) {
             folder.begin(request, self.disk()?)?;
-            (state.job, state.read) = (None, None);
+            (state.slot, state.read) = (JobSlot::default(), None);
             self.save(&state);
         }
         folder.upload().ok_or_else(|| ApiError::internal("the upload cannot be read"))
@@ -174,7 +175,7 @@ impl Imports {
     }
 
     fn remove(&self, mut state: MutexGuard<'_, State>) -> Result<()> {
-        (state.job, state.read) = (None, None);
+        (state.slot, state.read) = (JobSlot::default(), None);
         self.0.folder.remove()?;
         self.save(&state);
         Ok(())
@@ -210,17 +211,13 @@ impl Imports {
 
     /// Stops the running job after its current batch.
     pub fn cancel(&self) -> Result<()> {
-        self.0
-            .state
-            .lock()
-            .running
-            .as_ref()
-            .map(|target| target.cancel.cancel())
-            .ok_or_else(|| ApiError::new(StatusCode::NOT_FOUND, "not_found", "No import is running."))
+        let state = self.0.state.lock();
+        let none = || ApiError::new(StatusCode::NOT_FOUND, "not_found", "No import is running.");
+        state.slot.is_running().then(|| state.slot.cancel()).ok_or_else(none)
     }
 
     fn save(&self, state: &State) {
-        if let Err(error) = self.0.folder.save(JOB_FILE, &state.job) {
+        if let Err(error) = self.0.folder.save(JOB_FILE, &state.slot.status()) {
             tracing::warn!(%error, "cannot save the status of the import");
         }
     }
@@ -266,7 +263,7 @@ impl Imports {
         };
         job::spawn("import", limits::NICE, move || runner.0.execute(&runner.1, &runner.2), end)
             .map_err(ApiError::internal)?;
-        (state.job, state.running) = (Some(job), Some(target));
+        (state.slot, state.progress) = (JobSlot::running(job, target.cancel), Some(target.progress));
         self.save(&state);
         Ok(())
     }
@@ -338,7 +335,8 @@ impl Imports {
         if state.read.is_none() {
             self.0.folder.clear_scratch();
         }
-        (state.job, state.running) = (Some(job), None);
+        state.progress = None;
+        state.slot.end(|status| *status = job);
         self.save(&state);
     }
 }
