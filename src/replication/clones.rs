@@ -1,7 +1,9 @@
 //! Tells a data node of a pair from a copy of its machine. Both have the same number and certificate, so they differ only in when
-//! their process started. The original is the one that answers at the member's address.
+//! their process started. The original is the one that answers at the member's address. A copy of the memory has even the same
+//! process, and shows by a second link to the same address.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_core::failover::Member;
@@ -21,6 +23,9 @@ struct Suspect {
     is_clone: bool,
 }
 
+/// Stands for a copy of a member's memory.
+const SAME_PROCESS: u64 = u64::MAX;
+
 #[derive(Default)]
 pub(super) struct Clones {
     /// When this process started, in Unix milliseconds.
@@ -28,6 +33,9 @@ pub(super) struct Clones {
     /// When the process started that answered last at each member's address.
     originals: Mutex<BTreeMap<Member, u64>>,
     suspects: Mutex<BTreeMap<Process, Suspect>>,
+    links_opened: AtomicU64,
+    /// The newest control link of each process to each of this node's addresses, and when it was heard.
+    newest_links: Mutex<BTreeMap<(Process, String), (u64, Instant)>>,
 }
 
 impl Clones {
@@ -52,8 +60,29 @@ impl Clones {
         if self.originals.lock().get(&process.0).is_none_or(|started_ms| *started_ms == process.1) {
             return true;
         }
-        let (now, is_reached) = (Instant::now(), is_reached());
-        let mut suspects = self.suspects.lock();
+        self.suspect(process, is_reached(), patience)
+    }
+
+    /// Numbers an incoming control link.
+    pub(super) fn open_link(&self) -> u64 {
+        self.links_opened.fetch_add(1, Ordering::Relaxed)
+    }
+
+    /// Notes a message on the control link that `process` has opened to the address `dialled`. A process uses only its newest one.
+    pub(super) fn note_message(&self, (process, dialled): (Process, &str), link: u64, patience: Duration) {
+        let (now, mut links) = (Instant::now(), self.newest_links.lock());
+        links.retain(|_, (_, heard)| now - *heard < patience / 2);
+        let newest = links.entry((process, dialled.to_owned())).or_insert((link, now));
+        if link >= newest.0 {
+            *newest = (link, now);
+        } else if process.1 != 0 {
+            self.suspect((process.0, SAME_PROCESS), true, patience);
+        }
+    }
+
+    /// Watches a process that is not known as the original. Returns whether it counts as its member.
+    fn suspect(&self, process: Process, is_reached: bool, patience: Duration) -> bool {
+        let (now, mut suspects) = (Instant::now(), self.suspects.lock());
         suspects.retain(|_, it| now - it.heard < if it.is_clone { shown_for() } else { patience / 2 });
         if !is_reached && !suspects.get(&process).is_some_and(|it| it.is_clone) {
             suspects.remove(&process);
@@ -109,6 +138,23 @@ mod tests {
         assert_eq!(clones.members(), [2]);
         tokio::time::advance(shown_for()).await;
         assert!(clones.members().is_empty());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn two_lasting_links_of_one_process_to_one_address_are_a_clone() {
+        // Two networks; a new link, while a partition holds the old one's messages; a copy of the memory.
+        for (old_address, old_beats, members) in [("b:1", 20, vec![]), ("a:1", 3, vec![]), ("a:1", 20, vec![2])] {
+            let clones = Clones::default();
+            let (old, new) = (clones.open_link(), clones.open_link());
+            for beat in 0..20 {
+                clones.note_message(((2, 100), "a:1"), new, PATIENCE);
+                if beat >= 20 - old_beats {
+                    clones.note_message(((2, 100), old_address), old, PATIENCE);
+                }
+                tokio::time::advance(Duration::from_millis(250)).await;
+            }
+            assert_eq!(clones.members(), members);
+        }
     }
 
     #[tokio::test(start_paused = true)]

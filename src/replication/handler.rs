@@ -45,8 +45,10 @@ impl Handler {
 
 /// Takes the messages of a control link. Those of a clone are dropped; its link stays, which shows that it still runs.
 async fn hear(context: &Context, (peer, mut is_noted): (&PeerHello, bool), link: Link) -> Result<(), LinkError> {
+    let (process, number) = ((peer.hello.member, peer.hello.started_ms), context.clones.open_link());
     let take = |message| {
         if context.admits(&peer.hello) {
+            context.clones.note_message((process, &peer.hello.dialled), number, context.silence_max());
             if !std::mem::replace(&mut is_noted, true) {
                 context.note_hello(&peer.hello);
             }

@@ -1,10 +1,13 @@
 //! Programs that run when the role changes: the way to move a virtual address. Must never hold the protocol up: they run
 //! beside it, one at a time, and the latest role wins.
 
+use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::process::Stdio;
 use std::time::Duration;
 
 use holdfast_store::node::Role;
+use holdfast_virtual_ip::local_addresses;
 use parking_lot::Mutex;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
@@ -29,6 +32,8 @@ pub(crate) struct HookState {
     /// The role, and the result of its hook; `None` until the first run for that role has ended.
     latest: Mutex<Option<(Role, Result<(), String>)>>,
     repeat: Notify,
+    /// The addresses that have appeared on this machine while `on_active` ran.
+    pub(crate) added: Mutex<BTreeSet<IpAddr>>,
 }
 
 impl HookState {
@@ -60,10 +65,16 @@ impl Hooks {
         loop {
             let role = *roles.borrow_and_update();
             let program = if role == Role::Active { &self.on_active } else { &self.on_standby };
+            let before = (role == Role::Active && program.is_some()).then(local_addresses);
             let result = match program {
                 Some(line) => self.call(line, role, epoch()).await,
                 None => Ok(()),
             };
+            if let Some(Ok(before)) = before {
+                let is_automatic = |ip: &IpAddr| matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local());
+                let added = local_addresses().unwrap_or_default().into_iter().filter(|ip| !before.contains(ip));
+                state.added.lock().extend(added.filter(|ip| !is_automatic(ip)));
+            }
             let has_failed = result.is_err();
             *state.latest.lock() = Some((role, result));
             let again = async {

@@ -116,6 +116,14 @@ pub struct PairStatus {
     pub certificate_warning: Option<String>,
 }
 
+impl PairStatus {
+    /// Whether either node can take the other's place. Unlike `protected`, this ignores a quarantine that waits for an admin.
+    #[must_use]
+    pub const fn is_in_sync(&self) -> bool {
+        self.protected || matches!(self.condition, PairCondition::Protected(_))
+    }
+}
+
 /// What was agreed on who holds everything.
 #[derive(Clone, Debug, Serialize, ToSchema)]
 pub struct PairingReport {
@@ -204,7 +212,7 @@ impl Group {
         // Before the files, of which a merge adds more.
         let is_merging = self.peer_may_have_tail(&status) || self.has_tail();
         let (files, files_since_ms) = self.files_of(&status);
-        let is_cloned = !self.cloned_nodes().is_empty();
+        let (is_cloned, has_unmerged) = (!self.cloned_nodes().is_empty(), self.has_unmerged());
         let condition = match self.condition(&status, &settings) {
             PairCondition::Protected(_) if is_cloned => PairCondition::Cloned,
             PairCondition::Protected(why) if is_merging => PairCondition::Merging(why),
@@ -214,6 +222,7 @@ impl Group {
             PairCondition::Protected(_) if !files.is_complete() => PairCondition::CopyingFiles,
             condition => condition,
         };
+        let standing = summary(condition, &status, &settings) + not_filled(&status);
         Some(PairStatus {
             condition,
             paired: settings.version() > 0,
@@ -227,14 +236,14 @@ impl Group {
                 PairCondition::Removed => REMOVED.to_owned(),
                 PairCondition::MadeAnew => MADE_ANEW.to_owned(),
                 _ => {
-                    with_files(summary(condition, &status, &settings) + not_filled(&status), &files)
+                    with_unmerged(with_files(standing, &files), has_unmerged)
                         + context.unproven.since_ms(&status).map_or("", |_| UNPROVEN)
                         + &self.wrong_clock(&settings)
                         + &salvaging(&quarantine)
                         + &ends.as_ref().map_or_else(String::new, |ends| format!("; {ends}"))
                 }
             },
-            protected: status.protected && files.is_complete() && !is_merging && !is_cloned,
+            protected: status.protected && files.is_complete() && !is_merging && !is_cloned && !has_unmerged,
             files,
             exposed_since_ms: status.exposed_ms.map(|ms| now.saturating_sub(ms)).or(files_since_ms),
             exposed_from: status.exposed_from,
@@ -257,6 +266,10 @@ impl Group {
             certificate_days_left: validity.map(|validity| validity.days_left(seconds)),
             certificate_warning: ends,
         })
+    }
+
+    fn has_unmerged(&self) -> bool {
+        self.other_data().is_some() && !(self.unmerged().is_empty() && self.peers_with_unmerged().is_empty())
     }
 
     /// What is to be said first.
@@ -514,6 +527,15 @@ fn with_files(mut summary: String, files: &PairFiles) -> String {
     }
     let not = if summary.starts_with("protected") { "not " } else { "" };
     if files.lost == 0 { summary } else { format!("{not}{summary}; files that neither node has: {}", files.lost) }
+}
+
+fn with_unmerged(summary: String, has_unmerged: bool) -> String {
+    let not = if summary.starts_with("protected") { "not " } else { "" };
+    if has_unmerged {
+        format!("{not}{summary}; only one node has the unmerged records in its quarantine")
+    } else {
+        summary
+    }
 }
 
 /// What is said of a tail that is being proposed again.

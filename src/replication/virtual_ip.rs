@@ -15,7 +15,7 @@ use holdfast_core::rows::Reference;
 use holdfast_core::view::ViewExt as _;
 use holdfast_store::node::{Node, Role};
 use holdfast_virtual_ip::limits::KEEP_MS;
-use holdfast_virtual_ip::{Keeper, Outcome, Problem, Target};
+use holdfast_virtual_ip::{Keeper, Outcome, Problem, Target, local_addresses};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -52,6 +52,8 @@ pub struct VirtualIpState {
 #[serde(default)]
 pub(crate) struct AddressReport {
     pub(crate) addresses: Vec<VirtualIpState>,
+    /// The addresses that an admin's own hook has added. Only that hook moves them.
+    pub(crate) watched: Vec<VirtualIpState>,
     pub(crate) hook_failure: Option<String>,
     /// The hooks wait until an admin confirms that this restored server replaces the original.
     pub(crate) are_hooks_withheld: bool,
@@ -150,15 +152,31 @@ async fn keep_addresses(
         let states =
             keepers.iter().zip(outcomes).map(|(keeper, outcome)| state_of(own, keeper.target(), wanted, outcome));
         let addresses: Vec<VirtualIpState> = states.collect();
+        hooks.added.lock().retain(|ip| keepers.iter().all(|keeper| keeper.target().ip != *ip));
+        let watched = if has_hook_run { watch_added(hooks, role) } else { Vec::new() };
         // A hook may have rights that the server lacks.
-        if has_hook_run && !is_cut_off && addresses.iter().any(needs_hook) {
+        let is_wrong = addresses.iter().any(needs_hook) || watched.iter().any(|state| state.wanted != state.holds);
+        if has_hook_run && !is_cut_off && is_wrong {
             hooks.repeat();
         }
-        publish(own, AddressReport { addresses, hook_failure: hooks.failure(), are_hooks_withheld: false });
+        publish(own, AddressReport { addresses, watched, hook_failure: hooks.failure(), are_hooks_withheld: false });
         if matches!(tokio::time::timeout(KEEP, roles.changed()).await, Ok(Err(_))) {
             return;
         }
     }
+}
+
+fn watch_added(hooks: &HookState, role: Role) -> Vec<VirtualIpState> {
+    let added = hooks.added.lock().clone();
+    let Some(Ok(present)) = (!added.is_empty()).then(local_addresses) else { return Vec::new() };
+    let state = |ip: IpAddr| VirtualIpState {
+        address: ip.to_string(),
+        wanted: role == Role::Active,
+        holds: present.contains(&ip),
+        detail: Some(format!("its hook is repeated. Check the hook, or run `holdfast pair set --virtual-ip {ip}`")),
+        ..VirtualIpState::default()
+    };
+    added.into_iter().map(state).collect()
 }
 
 fn follow_targets(keepers: &mut Vec<Keeper>, targets: &[Target]) {
@@ -238,7 +256,7 @@ pub struct AddressAlarm {
 fn alarms_of(node: &str, report: &AddressReport, of_hooks: &[&str]) -> Vec<AddressAlarm> {
     use AddressAlarmKind::{Down, HookFailed, HooksWithheld, NotReady};
     let mut found = Vec::new();
-    for state in &report.addresses {
+    for state in report.addresses.iter().chain(&report.watched) {
         let (ip, why) = (&state.address, state.detail.as_deref().unwrap_or("its hook has not added it"));
         let is_deaf = state.problem.as_deref() == Some(Problem::NotListening.code());
         if state.wanted && (!state.holds || is_deaf) {

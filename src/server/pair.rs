@@ -73,7 +73,7 @@ pub(super) async fn hand_over(app: &holdfast_admin::AdminState) {
 async fn hand_over_log(app: &App) {
     let ready = match app.group.status().await {
         Some(_) if app.node.is_clustered() => app.node.leads() && !app.group.peers().is_empty(),
-        Some(status) => status.role == "active" && status.protected && status.automatic_failover,
+        Some(status) => status.role == "active" && status.is_in_sync() && status.automatic_failover,
         None => false,
     };
     if !ready {

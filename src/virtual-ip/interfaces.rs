@@ -31,6 +31,14 @@ impl Address {
     }
 }
 
+/// The addresses that this machine has now.
+///
+/// # Errors
+/// The system does not list them.
+pub fn local_addresses() -> io::Result<Vec<IpAddr>> {
+    Ok(Interfaces::read()?.addresses.into_iter().map(|address| address.ip).collect())
+}
+
 /// A network interface.
 #[derive(Clone, Debug)]
 pub(crate) struct Interface {

@@ -14,5 +14,6 @@ mod neighbours;
 mod netlink;
 mod target;
 
+pub use interfaces::local_addresses;
 pub use keeper::{Keeper, Outcome, Problem};
 pub use target::Target;

@@ -69,6 +69,11 @@ async fn a_tail_is_merged_at_its_proven_fork_or_quarantined_with_an_alarm() {
     let kept = std::path::Path::new(alarm["names"][0].as_str().unwrap());
     assert!(alarm["level"] == "critical" && begins(kept).is_some() && kept.join("state").is_dir(), "{alarm}");
     until("the active node shows it too", async || owner.finding("records_unmerged").await).await;
+    for node in 0..2 {
+        let is_in_sync =
+            |status: &serde_json::Value| status["summary"].as_str().unwrap().starts_with("not protected: ");
+        assert_eq!(pair.until_status(node, "in sync", is_in_sync).await["protected"], false);
+    }
     old.until_texts(&channel, &merged).await;
     assert!(pair.nodes[1].command(&["pair", "leave", "--yes"]).run().await.expect(1).stderr.contains("unmerged"));
     pair.nodes[0].stop().await;

@@ -137,6 +137,28 @@ fn the_virtual_address_is_where_the_active_node_is() {
 }
 
 #[test]
+fn the_address_of_an_admins_own_hook_is_watched() {
+    on_a_lan(async |lan| {
+        let dir = tempfile::tempdir().unwrap();
+        let (hook, broken) = (dir.path().join("own-hook"), dir.path().join("broken"));
+        let script = format!("[ -e {} ] || ip address $1 {VIRTUAL}/24 dev eth0\nexit 0\n", broken.display());
+        std::fs::write(&hook, script).unwrap();
+        let hooks = format!("on_active = \"sh {0} add\"\non_standby = \"sh {0} del\"\n", hook.display());
+        let pair = Pair::start(&lan, Plan { tls: false, hooks, ..Plan::default() }).await;
+        let is_reported = async || pair.a.run(&["status"]).await["first_finding"]["code"] == "virtual_ip_down";
+        reached(&pair, "before").await;
+        assert!(!is_reported().await);
+
+        std::fs::write(&broken, "").unwrap();
+        ip(&lan, Place::A, &format!("address del {VIRTUAL}/24 dev eth0"));
+        until("the status says so", async || is_reported().await.then_some(())).await;
+        std::fs::remove_file(&broken).unwrap();
+        reached(&pair, "after").await;
+        until("the alarm ends", async || (!is_reported().await).then_some(())).await;
+    });
+}
+
+#[test]
 fn an_ipv6_address_moves_and_is_no_source() {
     const V6: &str = "fd77::100";
     on_a_lan(async |lan| {

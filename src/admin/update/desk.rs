@@ -268,7 +268,7 @@ impl Updates {
         let status = self.parts.group.status().await;
         PairNow {
             other: self.parts.group.other_data(),
-            protected: status.as_ref().is_some_and(|status| status.protected),
+            protected: status.as_ref().is_some_and(holdfast_replication::PairStatus::is_in_sync),
             summary: status.map(|status| status.summary).unwrap_or_default(),
         }
     }

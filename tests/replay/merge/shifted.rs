@@ -1,7 +1,7 @@
 //! Both sides have written, so each `seq` of the tail is another message's on the active.
 
 use holdfast::core::command::target::Target;
-use holdfast::core::command::{CreateChannel, RULES, RaiseRules, SetBotToken};
+use holdfast::core::command::{CreateChannel, FilePlace, RULES, RaiseRules, RemoveFiles, SetBotToken};
 use holdfast::limits::SENT_RING;
 
 use super::*;
@@ -111,6 +111,30 @@ fn no_sample_hits_the_message_that_has_its_number_on_the_active() {
         }
     }
     assert!(problems.is_empty(), "refused in the tail, or applied to the wrong message: {problems:?}");
+}
+
+#[test]
+fn the_removal_of_a_file_spares_the_message_that_has_its_number_on_the_active() {
+    let (mut active, mut old, channel, _) = split();
+    let (base, view) = (old.log.len(), old.node.view.clone());
+    let file = rows::File { hash: vec![7; 32].into(), name: "plan.pdf".into(), bytes: 9, ..rows::File::default() };
+    for side in [&mut active, &mut old] {
+        let (client_id, files) = (vec![side.name; 16].into(), vec![file.clone()]);
+        side.by_founder(Command::SendMessage(SendMessage {
+            channel,
+            client_id,
+            body: "hi".into(),
+            files,
+            ..Default::default()
+        }));
+    }
+    old.by_founder(Command::RemoveFiles(RemoveFiles {
+        places: vec![FilePlace { of: channel, seq: 1, hash: file.hash }],
+    }));
+    let before = rows_of_first(&active, channel);
+    propose(&mut active, &old.plan(&view, base));
+    assert_eq!((rows_of_first(&active, channel), State::of(&active.node).heads[&channel].last_seq), (before, 2));
+    assert_eq!(active.node.view.iter().filter(|(key, _)| matches!(key, Key::Files(..))).count(), 1);
 }
 
 #[test]
