@@ -59,7 +59,9 @@ pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result
         report
             .add_alarms(&client.request_blocking(Method::GET, super::status::OVERVIEW_PATH, None).unwrap_or_default());
     }
-    let next_step = report.next_step();
+    let is_restoring = super::pair_restore::plan_file(&global.data).exists() && report.has_alarm("restore_standby");
+    let resume = (is_restoring && report.verdict != Verdict::Fail).then_some(super::pair_restore::RESUME);
+    let next_step = resume.or(report.next_step());
     let text = format!("{}\nNext step: {}\n", text(&report), next_step.unwrap_or("none. All is well."));
     output.show(&Shown { report: &report, next_step }, &text)?;
     if report.verdict == Verdict::Fail { Err(CliError::Reported) } else { Ok(()) }

@@ -17,6 +17,7 @@ use holdfast_replication::net::TcpNet;
 use holdfast_replication::pki::PairPki;
 use holdfast_replication::{begin_membership, is_cluster_node};
 use hyper::Method;
+use rustix::process::{Pid, Signal, kill_process};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -38,6 +39,9 @@ pub(super) struct JoinArgs {
     /// The public URL of this node [default: server.public_url, else https with this machine's address and port]
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
+    /// Join with none of this machine's present data, which is moved aside; a running standby restarts
+    #[arg(long)]
+    set_data_aside: bool,
 }
 
 /// The member that this machine has become.
@@ -69,7 +73,9 @@ pub(super) fn join_data_node(global: &Global, args: &JoinArgs, output: &Output) 
     let data = &global.data;
     as_owner(data)?;
     let running = is_server_running(data);
-    let NewMember { member, client_url } = if running {
+    let NewMember { member, client_url } = if args.set_data_aside && data.join("node.toml").exists() {
+        set_aside_and_join(data, &invitation, &options)?
+    } else if running {
         through_server(data, &invitation, &options)?
     } else {
         join_stopped(data, &load_config(data, None, no_flags())?.config, &invitation, &options)?
@@ -85,6 +91,49 @@ pub(super) fn join_data_node(global: &Global, args: &JoinArgs, output: &Output) 
         format!("This machine is {joined}. Start it; it then syncs automatically:\n\n  holdfast serve --data {data}\n")
     };
     output.show(&json!({ "member": member, "data": data, "client_url": client_url, "server_running": running }), &text)
+}
+
+fn set_aside_and_join(data: &Path, invitation: &Invitation, options: &MemberOptions) -> Result<NewMember, CliError> {
+    if is_server_running(data) && wait_for_answer(&AdminClient::new(data), STATUS_PATH, |_| true)?["role"] == "active" {
+        return Err(CliError::failed(
+            "this server is active, so this may be the wrong machine; if not, stop the server first",
+        ));
+    }
+    let mut options = options.clone();
+    let chosen = || std::fs::read_to_string(joined_file(data)).ok()?.parse().ok();
+    options.public_url = options.public_url.or_else(chosen);
+    let applicant = joining::applicant(&load_config(data, None, no_flags())?.config, invitation, &options)?;
+    let files = Vec::from_iter(options.public_url.map(|url| (joining::CLIENT_URL_FILE, url.to_string())));
+    let member = replace_membership(data, invitation, &applicant, files)?;
+    Ok(NewMember { member, client_url: applicant.client_url })
+}
+
+/// Joins with a directory that is in use, and restarts its server if that runs. Returns the member's number.
+pub(super) fn replace_membership(
+    data: &Path,
+    invitation: &Invitation,
+    applicant: &Applicant,
+    files: Vec<(&str, String)>,
+) -> Result<u16, CliError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
+    let staging = Box::pin(joining::stage_replacement(data, invitation, applicant, files));
+    let member = runtime.block_on(staging)?.membership().member;
+    let Some(holder) = lockfile::holder(data).map_err(CliError::failed)? else {
+        return Ok(joining::finish(data).map(|_| member)?);
+    };
+    let pid = holder.and_then(|pid| Pid::from_raw(pid.cast_signed()));
+    let asked = pid.ok_or(rustix::io::Errno::SRCH).and_then(|pid| kill_process(pid, Signal::USR1));
+    asked.map_err(CliError::failed).and_then(|()| wait_for_restart(data)).map_err(|error| {
+        CliError::failed(format!("this machine joined as member {member}, but did not restart ({error}): restart it"))
+    })?;
+    Ok(member)
+}
+
+fn wait_for_restart(data: &Path) -> Result<(), CliError> {
+    let client = AdminClient::new(data);
+    // The second request cannot reach the old process, which has ended before the join is finished.
+    wait_for_answer(&client, STATUS_PATH, |_| !joining::is_pending(data))?;
+    wait_for_answer(&client, STATUS_PATH, |_| true).map(drop)
 }
 
 /// Joins with a data directory that is empty, was never set up, or belonged to this pair or cluster before.
@@ -148,9 +197,7 @@ pub(super) fn through_server(
         answer => answer?,
     };
     let joined: NewMember = serde_json::from_value(joined).map_err(CliError::failed)?;
-    // The second request cannot reach the old process, which has ended before the join is finished.
-    let restarted = wait_for_answer(&client, STATUS_PATH, |_| !joining::is_pending(data));
-    restarted.and_then(|_| wait_for_answer(&client, STATUS_PATH, |_| true)).map_err(|error| {
+    wait_for_restart(data).map_err(|error| {
         CliError::failed(format!("this machine joined as member {}, but did not restart: {error}", joined.member))
     })?;
     Ok(joined)

@@ -33,6 +33,7 @@ mod merge;
 mod mlps;
 mod output;
 pub mod pair;
+mod pair_restore;
 pub(crate) mod promote;
 pub mod repository;
 pub(crate) mod restore;
@@ -115,7 +116,7 @@ pub enum Command {
     /// Show statistics: write volume, users online and disk usage
     #[command(visible_alias = "stats")]
     Figures(figures::FiguresArgs),
-    /// Manage the pair: invite a standby or a witness, join, leave
+    /// Manage the pair: invite a standby or a witness, join, leave, restore
     Pair(pair::PairArgs),
     /// Manage a cluster of three or five nodes: create, invite, join, replace, recover
     Cluster(cluster::ClusterArgs),

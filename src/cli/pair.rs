@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::join::{JoinArgs, join_data_node, show_invitation};
+use super::pair_restore::{self, PairRestoreArgs};
 use super::{CliError, Global, Output};
 
 /// `holdfast pair`
@@ -42,6 +43,8 @@ enum PairCommand {
     Join(JoinArgs),
     /// Remove the other node, or a member by number; run this on the active node
     Leave(LeaveArgs),
+    /// Take the whole pair back to a backup, step by step; run this on the active node
+    Restore(PairRestoreArgs),
     /// Change the pair's shared settings: automatic promotion, reference address, virtual IP address, timings
     Set(SetArgs),
     /// Renew this data node's pair certificate now; it renews automatically a year before expiry
@@ -117,6 +120,7 @@ pub fn run(global: &Global, args: &PairArgs, output: &Output) -> Result<(), CliE
         PairCommand::Invite(invite) => make_invitation(global, invite, output),
         PairCommand::Join(join) => join_data_node(global, join, output),
         PairCommand::Leave(leave) => remove(global, leave, output),
+        PairCommand::Restore(restore) => pair_restore::run(global, restore, output),
         PairCommand::Set(set) => change(global, set, output),
         PairCommand::Renew => renew(global, output),
         PairCommand::Members(command) => super::members::run(&global.data, command, output),

@@ -15,6 +15,7 @@ use holdfast_backup::service::HistorySummary;
 use holdfast_base::input::time::{machine_zone, moment, shown};
 use holdfast_base::ops::owner::Owner;
 use holdfast_base::ops::startup;
+use holdfast_core::command::RestoreTask;
 use hyper::Method;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -71,7 +72,7 @@ from another backup, it is reported and the destination is left unchanged. The
 new directory is moved into place atomically at the end.
 
 After a restore, all users are signed out and the server runs as a single node.
-Set up the pair again with `holdfast pair invite`.
+To take a running pair back, use `holdfast pair restore` instead.
 
 On a terminal, it asks whether the restored server replaces the original or is
 a rehearsal, unless --replace-original or --rehearsal is given.
@@ -362,7 +363,7 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
     output.show(&json!({ "backups": all, "histories": histories }), &text)
 }
 
-fn preview_text(preview: &RestorePreview) -> String {
+pub(super) fn preview_text(preview: &RestorePreview) -> String {
     let (counts, at) =
         (&preview.counts, preview.index.map_or_else(|| "the time given".to_owned(), |n| format!("record {n}")));
     let mut text = format!(
@@ -397,7 +398,7 @@ fn preview_text(preview: &RestorePreview) -> String {
     text
 }
 
-fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option<Purpose>) -> String {
+pub(super) fn summary_text(report: &RestoreReport) -> String {
     let counts = &report.counts;
     let mut text = format!(
         "Restored {:?} as of {} (record {}) from backup {}, signed by {}\n  {}, {}, {}, {}\n  \
@@ -423,6 +424,11 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option
         text.push_str(&format!("\nThe backup lacks {files} that messages refer to:\n"));
         report.missing_names.iter().for_each(|name| text.push_str(&format!("  {name}\n")));
     }
+    text
+}
+
+fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option<Purpose>) -> String {
+    let mut text = summary_text(report);
     text.push_str(&format!("\nStart the server:  holdfast serve --data {}\n", options.destination.display()));
     let is_rehearsal = purpose == Some(Purpose::Rehearsal);
     if report.site_paused && is_rehearsal {
@@ -432,10 +438,15 @@ fn report_text(report: &RestoreReport, options: &RestoreOptions, purpose: Option
     } else {
         text.push_str("All users must sign in again.\n");
     }
-    if !report.checklist.is_empty() {
-        text.push_str("\nNot restored (the console's Overview has this checklist too):\n");
-    }
-    for task in &report.checklist {
+    text + &checklist_text(report, false)
+}
+
+pub(super) fn checklist_text(report: &RestoreReport, adds_standby: bool) -> String {
+    let mut text = String::new();
+    for task in report.checklist.iter().filter(|open| !adds_standby || open.task != RestoreTask::Standby) {
+        if text.is_empty() {
+            text.push_str("\nNot restored (the console's Overview has this checklist too):\n");
+        }
         let names =
             task.names.iter().take(limits::FINDING_NAMES_MAX).map(String::as_str).collect::<Vec<_>>().join(", ");
         let names = if names.is_empty() { names } else { format!(" ({}: {names})", task.names.len()) };

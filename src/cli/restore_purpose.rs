@@ -108,15 +108,23 @@ pub(super) fn split_warning(data: &Path) -> Option<String> {
     let others =
         settings.0.members.iter().filter(|member| member.number != own && member.kind() != PairMemberKind::Witness);
     let others = Vec::from_iter(others.map(|member| format!("node {} at {}", member.number, member.client_url)));
-    let (group, repair) = match is_cluster_node(data) {
-        true => ("cluster", "run `holdfast cluster replace` on another node, and join with an empty data directory"),
-        false => ("pair", "join it to the other node again with an empty data directory"),
+    let (group, back, repair) = match is_cluster_node(data) {
+        true => (
+            "cluster",
+            "stop the other nodes first, and let them join again with empty data directories",
+            "run `holdfast cluster replace` on another node, and join with an empty data directory",
+        ),
+        false => (
+            "pair",
+            "run `holdfast pair restore` on the running active node",
+            "join it to the other node again with an empty data directory",
+        ),
     };
     (!others.is_empty()).then(|| {
         format!(
             "this is node {own} of a {group} with {}. The restored server leaves the {group} and runs alone. If the rest of the {group} \
-             still runs, both sides accept messages, and these can never be merged. To take everything back, stop the other nodes \
-             first, and let them join again with empty data directories. To repair only this node, do not restore: {repair}.",
+             still runs, both sides accept messages, and these can never be merged. To take everything back, {back}. \
+             To repair only this node, do not restore: {repair}.",
             others.join(", ")
         )
     })

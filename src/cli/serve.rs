@@ -22,6 +22,8 @@ use holdfast_replication::Hooks;
 use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
 use holdfast_services::auth::setup_link::SetupLink;
 
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::{CliError, Global, Output, as_owner, witness};
@@ -86,8 +88,10 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
     let joined = joining::finish(&global.data)?;
     if let Some(pki) = witness::membership(&global.data)? {
         let _lock = DataLock::acquire(&global.data).map_err(CliError::failed)?;
-        let _guard = start_logging(&global.data, &loaded, None, &joined)?;
-        return witness::run_as_service(&global.data, &loaded.config, pki, output);
+        let guard = start_logging(&global.data, &loaded, None, &joined)?;
+        let ended = witness::run_as_service(&global.data, &loaded.config, pki, output);
+        drop(guard);
+        return finish(ended?);
     }
     let (dir, lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     ballast::keep(dir.root());
@@ -111,7 +115,11 @@ pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<
     runtime.shutdown_timeout(std::time::Duration::from_secs(1));
     // The last lines must be written before this process becomes another.
     drop(guard);
-    match ended? {
+    finish(ended?)
+}
+
+pub(super) fn finish(ended: Ended) -> Result<(), CliError> {
+    match ended {
         Ended::Stopped => Ok(()),
         Ended::StartAgain => Err(start_again()),
     }
@@ -163,19 +171,25 @@ fn start_again() -> CliError {
     CliError::failed(format!("the server could not restart: {error}; start it manually"))
 }
 
+/// Cancels `shutdown` at SIGTERM or Ctrl-C, and at SIGUSR1, by which a join asks for a restart. The task tells which it was.
+pub(super) fn watch_signals(shutdown: CancellationToken) -> Result<JoinHandle<Ended>, CliError> {
+    let mut terminate = signal(SignalKind::terminate()).map_err(CliError::failed)?;
+    let mut restart = signal(SignalKind::user_defined1()).map_err(CliError::failed)?;
+    Ok(tokio::spawn(async move {
+        let ended = tokio::select! {
+            _ = terminate.recv() => Ended::Stopped,
+            _ = tokio::signal::ctrl_c() => Ended::Stopped,
+            _ = restart.recv() => Ended::StartAgain,
+        };
+        tracing::info!("shutting down");
+        shutdown.cancel();
+        ended
+    }))
+}
+
 async fn serve(options: ServiceOptions, output: &Output) -> Result<Ended, CliError> {
     let shutdown = CancellationToken::new();
-    let asked = shutdown.clone();
-    let mut terminate =
-        tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate()).map_err(CliError::failed)?;
-    tokio::spawn(async move {
-        tokio::select! {
-            _ = terminate.recv() => {}
-            _ = tokio::signal::ctrl_c() => {}
-        }
-        tracing::info!("shutting down");
-        asked.cancel();
-    });
+    let signalled = watch_signals(shutdown.clone())?;
     let data = options.dir.root().to_owned();
     let opened = Service::open(options).await.map_err(|error| error.to_string());
     // The doctor tries the port itself.
@@ -186,14 +200,13 @@ async fn serve(options: ServiceOptions, output: &Output) -> Result<Ended, CliErr
     announce(&service, output)?;
     let ended = service.run(shutdown).await.map_err(CliError::failed)?;
     tracing::info!("stopped");
-    Ok(ended)
+    if ended == Ended::Stopped { signalled.await.map_err(CliError::failed) } else { Ok(ended) }
 }
 
 /// SIGHUP reads the certificate files again, as administrators expect after replacing them.
 fn reload_on_hangup(service: &Service) -> Result<(), CliError> {
     let reload = service.certificate_reload();
-    let mut hangup =
-        tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup()).map_err(CliError::failed)?;
+    let mut hangup = signal(SignalKind::hangup()).map_err(CliError::failed)?;
     tokio::spawn(async move {
         while hangup.recv().await.is_some() {
             reload();

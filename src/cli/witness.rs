@@ -6,20 +6,21 @@ use clap::Args;
 use holdfast_admin::joining::{self, MemberOptions};
 use holdfast_base::config::Config;
 use holdfast_base::ops::durable_file::{create_private_dir, write_private};
-use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::ops::lockfile::{self, DataLock};
 use holdfast_base::ops::logging::{self, LogOptions};
 use holdfast_core::command::LEVEL;
 use holdfast_core::rows::PairMemberKind;
 use holdfast_replication::invite::{Applicant, Invitation, join};
 use holdfast_replication::net::TcpNet;
 use holdfast_replication::pki::PairPki;
-use holdfast_replication::{Identity, WitnessOptions, WitnessService};
+use holdfast_replication::{Identity, SettingsCache, WitnessOptions, WitnessService};
 use tokio_util::sync::CancellationToken;
 
-use super::join::{is_server_running, through_server, while_stopped};
+use super::join::{is_server_running, replace_membership, through_server, while_stopped};
 use super::pair::{Applying, accepted};
+use super::serve::{finish, load_config, no_flags, watch_signals};
 use super::{CliError, Global, Output, as_owner};
-use crate::server::serve_witness;
+use crate::server::{Ended, serve_witness};
 
 const LISTEN_DEFAULT: &str = "0.0.0.0:8444";
 
@@ -37,8 +38,8 @@ Examples:
 
 The first command also works for later starts, and so does `holdfast serve`.
 
-If a server that was never set up is running on the data directory, --join
-turns that server into the witness and returns.")]
+If a witness, or a server that was never set up, is running on the data
+directory, --join restarts it as the witness of this pair and returns.")]
 pub struct WitnessArgs {
     /// The invitation that `holdfast pair invite --witness` printed
     #[arg(long, value_name = "INVITATION")]
@@ -74,6 +75,10 @@ pub(crate) fn run(global: &Global, args: &WitnessArgs, output: &Output) -> Resul
     if let Some(text) = args.join.as_deref().filter(|_| is_server_running(data)) {
         return convert_running(data, args, text, output);
     }
+    let is_running = matches!(lockfile::holder(data), Ok(Some(_))) && membership(data)?.is_some();
+    if let Some(text) = args.join.as_deref().filter(|text| is_running && !has_joined_by(data, text)) {
+        return join_again(data, args, text, output);
+    }
     joining::finish(data)?;
     if data.join("node.toml").exists() {
         convert_stopped(data, args)?;
@@ -89,7 +94,35 @@ pub(crate) fn run(global: &Global, args: &WitnessArgs, output: &Output) -> Resul
     if ended.is_err() {
         before.restore(data);
     }
-    ended
+    finish(ended?)
+}
+
+/// Moves the running witness to another pair, or renews its membership.
+fn join_again(data: &Path, args: &WitnessArgs, text: &str, output: &Output) -> Result<(), CliError> {
+    let invitation = accepted(text, PairMemberKind::Witness, args.applying.yes)?;
+    let mut config = load_config(data, None, no_flags())?.config;
+    // It may have been started with flags.
+    config.pair.addresses = if args.address.is_empty() { known_addresses(data)? } else { args.address.clone() };
+    let before = load(data)?.membership();
+    let applicant = Applicant {
+        retired_member: (before.cluster == invitation.cluster).then_some(before.member),
+        ..joining::applicant(&config, &invitation, &args.member_options())?
+    };
+    // Its own command line may have an earlier invitation.
+    let joined_by = format!("{}\n{}", joined_by(data), fingerprint(text));
+    let member = replace_membership(data, &invitation, &applicant, vec![(JOINED_BY, joined_by)])?;
+    show_running(member, output)
+}
+
+/// Where its present pair reaches the witness.
+fn known_addresses(data: &Path) -> Result<Vec<String>, CliError> {
+    let settings = SettingsCache::open(&data.join("pair")).map_err(CliError::failed)?.latest();
+    Ok(settings.member(load(data)?.membership().member).map(|own| own.addresses.clone()).unwrap_or_default())
+}
+
+fn show_running(member: u16, output: &Output) -> Result<(), CliError> {
+    let state = serde_json::json!({ "member": member, "server_running": true });
+    output.show(&state, &format!("This machine is member {member} of the pair. It is running as the witness."))
 }
 
 /// Turns the running server, if it was never set up, into the witness.
@@ -102,8 +135,7 @@ fn convert_running(data: &Path, args: &WitnessArgs, text: &str, output: &Output)
     let invitation = accepted(text, PairMemberKind::Witness, args.applying.yes)?;
     let member = through_server(data, &invitation, &args.member_options())?.member;
     remember_invitation(data, text)?;
-    let state = serde_json::json!({ "member": member, "server_running": true });
-    output.show(&state, &format!("This machine is member {member} of the pair. It is running as the witness."))
+    show_running(member, output)
 }
 
 /// Turns the data directory of a stopped server, if it was never set up, into a witness's.
@@ -127,7 +159,7 @@ pub(super) fn membership(data: &Path) -> Result<Option<PairPki>, CliError> {
 }
 
 /// What `holdfast serve` does on a witness's data directory, whose lock it holds. Blocks.
-pub(super) fn run_as_service(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<(), CliError> {
+pub(super) fn run_as_service(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<Ended, CliError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
     runtime.block_on(serve(data, config, pki, output))
 }
@@ -164,7 +196,7 @@ impl Before {
     }
 }
 
-fn run_locked(data: &Path, args: &WitnessArgs, output: &Output) -> Result<(), CliError> {
+fn run_locked(data: &Path, args: &WitnessArgs, output: &Output) -> Result<Ended, CliError> {
     let options = LogOptions { dir: Some(data.join("logs")), ..LogOptions::default() };
     let _guard = logging::install(&options).map_err(CliError::failed)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::failed)?;
@@ -185,7 +217,7 @@ fn load(data: &Path) -> Result<PairPki, CliError> {
     membership(data)?.ok_or_else(|| CliError::failed(missing))
 }
 
-/// In the pair's folder: a fingerprint of the invitation by which this witness joined.
+/// In the pair's folder: the fingerprints of the invitations by which this witness joined, one in each line.
 const JOINED_BY: &str = "joined-by";
 
 /// White space in a pasted line does not matter.
@@ -194,8 +226,12 @@ fn fingerprint(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex().to_string()
 }
 
+fn joined_by(data: &Path) -> String {
+    std::fs::read_to_string(data.join("pair").join(JOINED_BY)).unwrap_or_default()
+}
+
 fn has_joined_by(data: &Path, text: &str) -> bool {
-    std::fs::read_to_string(data.join("pair").join(JOINED_BY)).is_ok_and(|known| known == fingerprint(text))
+    joined_by(data).lines().any(|known| known == fingerprint(text))
 }
 
 fn remember_invitation(data: &Path, text: &str) -> Result<(), CliError> {
@@ -218,7 +254,7 @@ async fn join_pair(data: &Path, args: &WitnessArgs, text: &str) -> Result<PairPk
     Ok(joined)
 }
 
-async fn serve(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<(), CliError> {
+async fn serve(data: &Path, config: &Config, pki: PairPki, output: &Output) -> Result<Ended, CliError> {
     let membership = pki.membership();
     let identity =
         Identity { member: membership.member, cluster: membership.cluster, client_url: String::new(), level: LEVEL };
@@ -234,19 +270,10 @@ async fn serve(data: &Path, config: &Config, pki: PairPki, output: &Output) -> R
     let shutdown = CancellationToken::new();
     let (service, handle) = WitnessService::open(options).await.map_err(CliError::failed)?;
     serve_witness(data, handle, shutdown.clone()).map_err(CliError::failed)?;
-    let mut terminate =
-        tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate()).map_err(CliError::failed)?;
-    let asked = shutdown.clone();
-    tokio::spawn(async move {
-        tokio::select! {
-            _ = terminate.recv() => {}
-            _ = tokio::signal::ctrl_c() => {}
-        }
-        asked.cancel();
-    });
+    let signalled = watch_signals(shutdown.clone())?;
     let state = serde_json::json!({ "member": membership.member, "listen": config.pair.listen });
     let text = format!("Holdfast {} is running as witness, member {}.", env!("CARGO_PKG_VERSION"), membership.member);
     output.show(&state, &text)?;
-    service.run(shutdown).await;
-    Ok(())
+    service.run(shutdown.clone()).await;
+    if shutdown.is_cancelled() { signalled.await.map_err(CliError::failed) } else { Ok(Ended::Stopped) }
 }

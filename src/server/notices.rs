@@ -23,8 +23,8 @@ pub(super) fn notices(report: &StartReport, rejoined: Vec<String>, options: &Ser
     if let Some((log_end, state_end)) = report.lost {
         let text = format!(
             "the disk damaged the end of the log: the acknowledged records {} to {state_end} were missing at the last start; check the \
-             disk. They come back if another node has them; otherwise use the quarantined state if there is one (`holdfast log --help`), \
-             or restore from a backup made before the loss: it gets pinned, and later backups lack them",
+             disk. They come back if another node has them, so start it. If a quarantine or a backup has them, another alarm names the \
+             command that brings them back. Otherwise they are lost: tell the users, and restart the server to end this alarm",
             log_end + 1
         );
         tell(FindingCode::RecordsLost, text);

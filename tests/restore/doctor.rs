@@ -22,6 +22,14 @@ fn copy(from: &Path, to: &Path) {
     assert!(std::process::Command::new("cp").arg("-a").args([from, to]).status().unwrap().success());
 }
 
+/// Damages the record with this text.
+pub(super) fn rot(segment: &Path, text: &str) {
+    let mut bytes = std::fs::read(segment).unwrap();
+    let at = bytes.windows(text.len()).position(|window| window == text.as_bytes()).unwrap();
+    bytes[at] ^= 1;
+    std::fs::write(segment, bytes).unwrap();
+}
+
 impl Office {
     async fn open() -> Self {
         let (server, owner) = Server::start_set_up(Options::plain().config(NO_INDEX)).await;
@@ -42,13 +50,8 @@ impl Office {
         }
     }
 
-    /// Damages the record with this text.
     fn rot(&self, text: &str) {
-        let segment = self.path(&format!("log/{:020}.seg", 1));
-        let mut bytes = std::fs::read(&segment).unwrap();
-        let at = bytes.windows(text.len()).position(|window| window == text.as_bytes()).unwrap();
-        bytes[at] ^= 1;
-        std::fs::write(segment, bytes).unwrap();
+        rot(&self.path(&format!("log/{:020}.seg", 1)), text);
     }
 
     async fn run(&self, line: &str) {

@@ -11,6 +11,7 @@ mod lost_pair;
 mod manual;
 mod merge;
 mod messages;
+mod pair_doctor;
 mod purpose;
 mod rehearsal;
 mod report;

@@ -95,14 +95,19 @@ impl Report {
             findings.iter().filter(|one| one["level"] != "info" && !text(one, "code").starts_with("site_")),
         );
         let found = Vec::from_iter(alarms.iter().map(|alarm| text(alarm, "code"))).join(", ");
-        // A quarantine has what the log lost, and its alarm names the command.
-        let first =
-            alarms.iter().find(|alarm| alarm["code"] == "records_unmerged" && alarms[0]["code"] == "records_lost");
+        // The alarm of a quarantine or a backup that has the lost records names the command.
+        let first = alarms.iter().find(|alarm| alarm["level"] == "critical" && alarm["code"] != "records_lost");
         self.add(match first.or(alarms.first()) {
             None => Check::ok(ALARMS, "none"),
             Some(first) if first["level"] == "critical" => Check::fail(ALARMS, found, text(first, "detail")),
             Some(first) => Check::warn(ALARMS, found, text(first, "detail")),
         });
+    }
+
+    /// Whether the running server has this alarm.
+    #[must_use]
+    pub fn has_alarm(&self, code: &str) -> bool {
+        self.checks.iter().any(|check| check.name == ALARMS && check.found.split(", ").any(|found| found == code))
     }
 
     /// The one thing to do now. A failure comes first, then starting a stopped server, then an alarm, then another warning.

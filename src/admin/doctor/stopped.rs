@@ -173,6 +173,13 @@ impl Repair<'_> {
 
     /// Where the data comes from instead: another node, or the furthest backup if it reaches `end`.
     fn restore(&self, end: Option<Applied>) -> Option<String> {
+        if self.has_other_node && !holdfast_replication::is_cluster_node(self.data) {
+            return Some(format!(
+                "The other node has these records. Run `holdfast pair leave` and `holdfast pair invite` there, then `holdfast pair join \
+                 --set-data-aside INVITATION {}` here. If that node is permanently lost, use holdfast log mend instead.",
+                self.data_flag()
+            ));
+        }
         if self.has_other_node {
             let text = "Another node has these records. Keep this data directory, and join again with an empty one, as under \"A machine \
                         is replaced\" in the manual. If no other node is left, run `holdfast log mend`.";

@@ -1,5 +1,6 @@
 //! Turns a server that was never set up into a standby or a witness: for the setup page, `holdfast pair join` and
-//! `holdfast witness --join`. Must never change a data directory that was set up or belongs to a pair.
+//! `holdfast witness --join`. A data directory that was set up or belongs to a pair changes only through [`stage_replacement`], and
+//! then loses nothing.
 
 mod failure;
 mod staging;
@@ -23,7 +24,7 @@ use tokio::sync::{Mutex, OwnedMutexGuard};
 use tokio_util::sync::CancellationToken;
 
 pub use failure::JoinFailure;
-pub use staging::{CLIENT_URL_FILE, Finished, finish, is_pending, stage};
+pub use staging::{CLIENT_URL_FILE, Finished, finish, is_pending, stage, stage_replacement};
 
 /// Lets a running server do only one of setup, restore and join at a time. Clones share it.
 #[derive(Clone, Default)]

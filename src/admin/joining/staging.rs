@@ -8,7 +8,9 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
+use holdfast_backup::restore::{first_run, in_use};
 use holdfast_base::address::WebAddress;
+use holdfast_base::clock::now_ms;
 use holdfast_base::ops::datadir::{DataDir, read_identity};
 use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
 use holdfast_base::ops::lockfile::DataLock;
@@ -24,6 +26,8 @@ use super::{JoinFailure, check_never_set_up};
 pub const CLIENT_URL_FILE: &str = "client-url";
 const STAGED: &str = "pair.joining";
 const COMMITTED: &str = "pair.joined";
+/// In a staged join: it replaces a membership. Names the directory for a data node's present data.
+const REPLACES: &str = "replaces";
 /// What a server writes before its setup. The configuration, certificates, log files and the admin's own files stay.
 const DISCARDED: [&str; 15] = [
     "setup-link.txt",
@@ -61,12 +65,38 @@ pub async fn stage(
             "this machine made the invitation; use it on the other one",
         ));
     }
+    let files = Vec::from_iter(public_url.map(|url| (CLIENT_URL_FILE, url.to_string())));
+    redeem(data, invitation, applicant, &files).await
+}
+
+/// As [`stage`], for a machine that has data or is a witness. [`finish`] moves a data node's present data aside. `files` are written
+/// into the new pair directory. The server may be running.
+///
+/// # Errors
+/// [`JoinFailure`]; the data directory is then unchanged.
+pub async fn stage_replacement(
+    data: &Path,
+    invitation: &Invitation,
+    applicant: &Applicant,
+    mut files: Vec<(&str, String)>,
+) -> Result<PairPki, JoinFailure> {
+    in_use::check_places(data).map_err(JoinFailure::local)?;
+    files.push((REPLACES, first_run::aside_name(now_ms())));
+    redeem(data, invitation, applicant, &files).await
+}
+
+async fn redeem(
+    data: &Path,
+    invitation: &Invitation,
+    applicant: &Applicant,
+    files: &[(&str, String)],
+) -> Result<PairPki, JoinFailure> {
     let staged = data.join(STAGED);
     let prepare = || {
         remove(&staged)?;
         create_private_dir(&staged)?;
         sync_dir(data)?;
-        public_url.map_or(Ok(()), |url| write_private(&staged.join(CLIENT_URL_FILE), url.to_string().as_bytes()))
+        files.iter().try_for_each(|(name, text)| write_private(&staged.join(name), text.as_bytes()))
     };
     prepare().map_err(|error| failed(data, &error))?;
     let joined = Box::pin(join(&TcpNet, invitation, applicant, &staged)).await;
@@ -106,7 +136,9 @@ pub fn finish(data: &Path) -> Result<Finished, JoinFailure> {
     let (staged, committed) = (data.join(STAGED), data.join(COMMITTED));
     let io = |error: io::Error| failed(data, &error);
     if PairPki::load(&staged).map_err(JoinFailure::local)?.is_some() {
-        if let Err(reason) = check_never_set_up(data) {
+        if !staged.join(REPLACES).exists()
+            && let Err(reason) = check_never_set_up(data)
+        {
             remove(&staged).map_err(io)?;
             return Ok(Finished::Abandoned(reason));
         }
@@ -115,6 +147,10 @@ pub fn finish(data: &Path) -> Result<Finished, JoinFailure> {
     remove(&staged).map_err(io)?;
     let Some(pki) = PairPki::load(&committed).map_err(JoinFailure::local)? else { return Ok(Finished::Nothing) };
     let membership = pki.membership();
+    if committed.join(REPLACES).exists() && membership.kind == PairMemberKind::Data {
+        let name = fs::read_to_string(committed.join(REPLACES)).map_err(io)?;
+        first_run::set_aside(data, &name).map_err(JoinFailure::local)?;
+    }
     DISCARDED.iter().try_for_each(|name| discard(&data.join(name))).map_err(io)?;
     match membership.kind {
         PairMemberKind::Data => {

@@ -76,16 +76,19 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
         PairCondition::Removed => (
             FindingCode::RemovedFromPair,
             "This machine was removed from the pair and stores nothing new. To bring it back, run `holdfast pair invite` on the \
-             active one, stop the server here and run `holdfast pair join`.",
+             active one, stop the server here and run `holdfast pair join INVITATION`. If the active one was restored to undo \
+             something, add --set-data-aside: this machine's data would bring that back.",
         ),
         PairCondition::MadeAnew => (
             FindingCode::PairMadeAnew,
             "The pair was recreated without this machine, as after a restore. Run `holdfast pair invite` on the active one, stop \
-             the server here and run `holdfast pair join`.",
+             the server here and run `holdfast pair join INVITATION`. If the restore was to undo something, add --set-data-aside: \
+             this machine's data would bring that back.",
         ),
         PairCondition::NoActive => (
             FindingCode::NoActive,
-            "No machine is active, so nobody can write. If this lasts longer than a minute, check that both machines are running and can reach each other.",
+            "No machine is active, so nobody can write. If this lasts longer than a minute, check that both machines are running and can reach each other. \
+             If the other one is permanently lost, run `holdfast promote --force` here.",
         ),
         PairCondition::Isolated => (
             FindingCode::Isolated,

@@ -288,7 +288,7 @@ impl fmt::Display for RestoreError {
             }
             Self::InPair => f.write_str(
                 "this server is one of a pair, and the other machine would go on with what was: remove the standby first, restore, \
-                 then let it join again with an empty data directory, and it is filled anew",
+                 then let it join again with an empty data directory, and it is filled anew; `holdfast pair restore` does all that",
             ),
             Self::Busy(what) => f.write_str(what),
             Self::NoRoom { path, needed, free } => {

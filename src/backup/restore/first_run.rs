@@ -207,6 +207,27 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
     Ok(Some(aside))
 }
 
+/// A new name for what [`set_aside`] moves.
+#[must_use]
+pub fn aside_name(now_ms: u64) -> String {
+    format!("{ASIDE}{now_ms}")
+}
+
+/// Moves a stopped server's own data into the directory `name` in `root`, as a restore does. Safe to repeat after a crash.
+///
+/// # Errors
+/// When the system refuses.
+pub fn set_aside(root: &Path, name: &str) -> Result<(), RestoreError> {
+    let (aside, io) = (root.join(name), RestoreError::io);
+    create_private_dir(&aside).map_err(io("create", &aside))?;
+    if !aside.join(IDENTITY).exists() {
+        let copied = fs::read(root.join(IDENTITY)).and_then(|bytes| write_private(&aside.join(IDENTITY), &bytes));
+        copied.map_err(io("write into", &aside))?;
+    }
+    clear(root, (&aside, true), &mut || Ok(()))?;
+    sync_dir(&aside).map_err(io("sync", &aside))
+}
+
 /// Whether `built` is to take the place of what is in `root`: a server in use has left its word, an empty one has a set-up link, and
 /// what was begun is ended. Anything else is a directory of somebody who wanted to look at a backup.
 fn is_meant(root: &Path, built: &Path) -> bool {

@@ -145,7 +145,7 @@ pub struct RestoreReport {
 }
 
 /// What a restore would do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize, utoipa::ToSchema)]
 pub struct RestorePreview {
     /// The backup that holds the last record.
     pub backup: String,

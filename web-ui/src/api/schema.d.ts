@@ -15900,6 +15900,8 @@ export interface components {
             /** @description The organisation's name, typed by whoever means it. Looking needs none. */
             organisation?: string;
             purpose?: null | components["schemas"]["RestorePurpose"];
+            /** @description In a pair: remove the standby once the restored data is ready, instead of refusing with `restore_in_pair`. */
+            remove_standby?: boolean;
             /** @description The fingerprint of who must have signed the backup; absent: this server, with the key of its own settings. */
             signer?: string | null;
             /** @description One of the server's backup targets, by its name. */

@@ -1,5 +1,5 @@
 //! The whole server back to a backup or a moment while people work with it: for owners, and for the operator at the machine. The
-//! private key is used and not kept. Must never begin without the organisation's name, nor on one machine of a pair.
+//! private key is used and not kept. Must never begin without the organisation's name, nor leave a standby in the pair.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use holdfast_backup::restore::{Purpose, RestoreError, RestoreOptions, RestoreRep
 use holdfast_backup::target::{self, Patience, TargetError};
 use holdfast_base::input::time::shown;
 use holdfast_core::chat::forms;
-use holdfast_core::command::RestoredBy;
+use holdfast_core::command::{Actor, RestoredBy};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Role};
 use holdfast_core::view::ViewExt as _;
@@ -74,6 +74,9 @@ pub(crate) struct Asked {
     /// backs up into a history of its own until an admin confirms the replacement.
     #[serde(default)]
     purpose: Option<Purpose>,
+    /// In a pair: remove the standby once the restored data is ready, instead of refusing with `restore_in_pair`.
+    #[serde(default)]
+    remove_standby: bool,
 }
 
 /// A rehearsal never takes the place of real data, and ends only when that is asked for.
@@ -106,17 +109,26 @@ fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<Restore
         in_use: Some(InUse {
             by: RestoredBy::default(),
             spare_bytes: app.disk.check().map_err(ApiError::internal)?.reserve_bytes,
-            may_go_on: may_go_on(app),
+            may_go_on: may_go_on(app, asked.remove_standby),
         }),
     })
 }
 
 /// Refuses while there is another data node. Asked at the beginning, and again when all is ready: somebody may have joined meanwhile.
-fn may_go_on(app: &App) -> MayGoOn {
-    let group = app.group.clone();
+fn may_go_on(app: &App, removes_standby: bool) -> MayGoOn {
+    let (group, is_pair) = (app.group.clone(), !app.node.is_clustered());
     Arc::new(move || match group.settings().others(group.member()) {
-        (Some(_), _) => Err(RestoreError::InPair),
-        (None, _) => Ok(()),
+        (Some(_), _) if !(removes_standby && is_pair) => Err(RestoreError::InPair),
+        _ => Ok(()),
+    })
+}
+
+/// The last step of a restore in a pair. A standby that is in sync learns of its removal before this returns, and so never takes over.
+fn remove_standby(app: &App, actor: Actor) -> MayGoOn {
+    let (group, runtime) = (app.group.clone(), tokio::runtime::Handle::current());
+    Arc::new(move || {
+        let removed = group.other_data().map(|_| runtime.block_on(Box::pin(group.remove(None, actor.clone()))));
+        removed.transpose().map(drop).map_err(|error| RestoreError::Refused { code: error.code, text: error.text })
     })
 }
 
@@ -209,7 +221,8 @@ pub(crate) async fn begin(
 ) -> Result<(StatusCode, axum::Json<Job>), ApiError> {
     let purpose = purpose_of(&app, asked.purpose)?;
     confirm(&app, &asked.organisation)?;
-    may_go_on(&app)().map_err(|error| refused(&error))?;
+    let removes_standby = asked.remove_standby;
+    may_go_on(&app, removes_standby)().map_err(|error| refused(&error))?;
     let (by, own, from) = (asked_by(&app, caller)?, app.backups.signer()?, app.clone());
     let name = asked.target.clone();
     let mut options = blocking(move || {
@@ -222,6 +235,9 @@ pub(crate) async fn begin(
     let user = by.name.clone();
     if let Some(in_use) = &mut options.in_use {
         in_use.by = by;
+        if removes_standby {
+            in_use.may_go_on = remove_standby(&app, caller.in_full());
+        }
     }
     let moment = options.moment.clone();
     let job = app.first_run.begin_for(options, purpose, app.stopping.child_token()).ok_or_else(running)?;
