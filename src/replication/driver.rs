@@ -19,6 +19,7 @@ use super::context::{Context, Restart};
 use super::control::ControlLinks;
 use super::durable::DurableFile;
 use super::follower::{self, Following};
+use super::outages::Outages;
 use super::probe;
 use super::settings::PairSettings;
 use super::watched::Watch;
@@ -144,9 +145,7 @@ pub(super) struct Driver {
     /// The pair settings that the members were last taken from.
     settings_version: Option<u64>,
     started: Instant,
-    /// When the protocol took its last step, and when it went on after the latest pause of this process.
-    stepped_ms: u64,
-    resumed_ms: Option<u64>,
+    outages: Outages,
 }
 
 /// What a driver is made of.
@@ -176,8 +175,7 @@ impl Driver {
             following: None,
             settings_version: None,
             started: Instant::now(),
-            stepped_ms: 0,
-            resumed_ms: None,
+            outages: Outages::default(),
         }
     }
 
@@ -279,7 +277,8 @@ impl Driver {
             // An earlier one of them may have armed it anew.
             if self.timers.get(&timer).is_some_and(|at| *at <= now) {
                 self.timers.remove(&timer);
-                if timer == Timer::PromoteAfter && self.is_unheard_since_pause() {
+                self.note_outages(self.now_ms(), None);
+                if timer == Timer::PromoteAfter && self.outages.forbid_takeover() {
                     self.step(Input::WasPaused)?;
                 }
                 self.step(Input::Fired(timer))?;
@@ -288,20 +287,12 @@ impl Driver {
         Ok(())
     }
 
-    /// Notes a pause of this process. A running one takes a step with each heartbeat.
-    fn note_pause(&mut self, now_ms: u64) {
-        let idle_ms = now_ms - std::mem::replace(&mut self.stepped_ms, now_ms);
-        if idle_ms > limits::PAUSE_MS_MIN && idle_ms > self.context.settings.latest().protocol().promote_after_ms {
-            self.resumed_ms = Some(now_ms);
+    fn note_outages(&mut self, now_ms: u64, input: Option<&Input>) {
+        let settings = || self.context.settings.latest().protocol();
+        self.outages.note_step(now_ms, settings);
+        if matches!(input, Some(Input::Received { from, .. }) if Some(*from) == self.core.durable().peer) {
+            self.outages.note_message(now_ms, settings);
         }
-    }
-
-    /// Whether the peer has been silent since a pause. What arrives right after one has waited in a socket, and proves nothing.
-    fn is_unheard_since_pause(&mut self) -> bool {
-        let now_ms = self.now_ms();
-        self.note_pause(now_ms);
-        let heard_ms = self.core.status(now_ms).peer.and_then(|peer| peer.heard_ms_ago).map(|ago| now_ms - ago);
-        self.resumed_ms.is_some_and(|resumed_ms| heard_ms < Some(resumed_ms + limits::PAUSE_MS_MIN))
     }
 
     /// Tells the protocol when the members changed: the pair settings live in the log.
@@ -316,6 +307,10 @@ impl Driver {
         let last = if active { own } else { self.context.lag.latest().last };
         self.context.lag.sample(self.context.now_ms(), last);
         self.links.connect(&settings);
+        let is_unwitnessed = matches!(settings.others(self.context.member), (Some(_), None));
+        if is_unwitnessed && !active && !self.node.is_inline() {
+            self.outages.note_network(self.now_ms(), holdfast_virtual_ip::has_network);
+        }
         if self.settings_version == Some(settings.version()) {
             return Ok(());
         }
@@ -358,11 +353,15 @@ impl Driver {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
             let now_ms = self.now_ms();
-            self.note_pause(now_ms);
-            let effects = self.core.step(input, now_ms);
+            self.note_outages(now_ms, Some(&input));
+            let (was_standby, effects) = (
+                self.context.active_epoch.get().is_none() && !self.core.durable().was_active,
+                self.core.step(input, now_ms),
+            );
             for effect in &effects {
                 // Before the promotion is durable: a crash in between must not lose the alarm.
-                if let Effect::Notice(Notice::Promoted { blind: true, forced, .. }) = *effect
+                if let Effect::Notice(Notice::Promoted { blind, forced, unvoted, .. }) = *effect
+                    && (blind || unvoted && was_standby && self.outages.leave_doubt())
                     && let Some(peer) = self.core.durable().peer
                 {
                     self.context.unproven.begin(peer, forced, self.context.now_ms())?;

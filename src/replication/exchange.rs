@@ -147,6 +147,12 @@ impl Group {
         serde_json::from_slice(&answer.body).ok().filter(|_| answer.status == 200)
     }
 
+    /// Whether a link to this member is up.
+    #[must_use]
+    pub fn reaches(&self, member: Member) -> bool {
+        self.context.is_reached(member)
+    }
+
     /// The other data nodes that respond.
     pub(crate) fn reached_peers(&self) -> Vec<Member> {
         self.peers().into_iter().filter(|peer| self.context.is_reached(*peer)).collect()

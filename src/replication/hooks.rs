@@ -1,13 +1,14 @@
 //! Programs that run when the role changes: the way to move a virtual address. Must never hold the protocol up: they run
 //! beside it, one at a time, and the latest role wins.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::process::Stdio;
 use std::time::Duration;
 
+use holdfast_base::address::set_virtual;
 use holdfast_store::node::Role;
-use holdfast_virtual_ip::local_addresses;
+use holdfast_virtual_ip::{is_in_own_network, local_addresses};
 use parking_lot::Mutex;
 use tokio::io::AsyncReadExt as _;
 use tokio::process::Command;
@@ -32,8 +33,10 @@ pub(crate) struct HookState {
     /// The role, and the result of its hook; `None` until the first run for that role has ended.
     latest: Mutex<Option<(Role, Result<(), String>)>>,
     repeat: Notify,
-    /// The addresses that have appeared on this machine while `on_active` ran.
-    pub(crate) added: Mutex<BTreeSet<IpAddr>>,
+    /// The addresses that have appeared on this machine while `on_active` ran, each with whether it was in a network of the machine's own.
+    pub(crate) added: Mutex<BTreeMap<IpAddr, bool>>,
+    /// The addresses that the machine has had without that hook.
+    own: Mutex<BTreeSet<IpAddr>>,
 }
 
 impl HookState {
@@ -44,6 +47,20 @@ impl HookState {
     /// Why it failed, without its arguments and output, which may have secrets.
     pub(crate) fn failure(&self) -> Option<String> {
         self.latest.lock().clone()?.1.err()
+    }
+
+    /// Finds what `on_active` has added to the addresses `before` it.
+    fn note_added(&self, before: Vec<IpAddr>) {
+        let is_chosen = |ip: &IpAddr| !ip.is_loopback() && !matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local());
+        // Otherwise the network is just coming up.
+        let had_network = before.iter().any(is_chosen);
+        let mut own = self.own.lock();
+        own.extend(before);
+        let now = local_addresses().unwrap_or_default();
+        for ip in now.into_iter().filter(|ip| had_network && is_chosen(ip) && !own.contains(ip)) {
+            set_virtual(ip, true);
+            self.added.lock().entry(ip).or_insert_with(|| is_in_own_network(ip));
+        }
     }
 
     /// Has a hook that succeeded run again soon.
@@ -71,9 +88,7 @@ impl Hooks {
                 None => Ok(()),
             };
             if let Some(Ok(before)) = before {
-                let is_automatic = |ip: &IpAddr| matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local());
-                let added = local_addresses().unwrap_or_default().into_iter().filter(|ip| !before.contains(ip));
-                state.added.lock().extend(added.filter(|ip| !is_automatic(ip)));
+                state.note_added(before);
             }
             let has_failed = result.is_err();
             *state.latest.lock() = Some((role, result));
@@ -119,9 +134,13 @@ impl Hooks {
             }
         };
         let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
+        // A program that the hook leaves running keeps the pipes open, so they are read in a task that may outlive this call.
+        let output = tokio::spawn(async { tokio::join!(first_bytes(stdout), first_bytes(stderr)) });
         let finished = async {
-            let (out, err) = tokio::join!(first_bytes(stdout), first_bytes(stderr));
-            (child.wait().await, format!("{out}{err}"))
+            let status = child.wait().await;
+            let read = tokio::time::timeout(Duration::from_millis(limits::HOOK_OUTPUT_MS_MAX), output).await;
+            let (out, err) = read.ok().and_then(Result::ok).unwrap_or_default();
+            (status, format!("{out}{err}"))
         };
         let why = match tokio::time::timeout(self.timeout, finished).await {
             Ok((Ok(status), output)) if status.success() => {
@@ -227,6 +246,14 @@ mod tests {
         };
         let both = async { tokio::join!(hooks.run_with(watched, || 1, &state), checks) };
         tokio::time::timeout(Duration::from_secs(60), both).await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn one_that_leaves_a_program_running_has_succeeded() {
+        let dir = tempfile::tempdir().unwrap();
+        let hook = script(dir.path(), "while [ -e \"$0\" ]; do sleep 0.1; done &");
+        let hooks = Hooks { timeout: Duration::from_secs(20), ..Hooks::default() };
+        assert_eq!(hooks.call(&hook, Role::Active, 1).await, Ok(()));
     }
 
     #[tokio::test]

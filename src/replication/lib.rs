@@ -45,6 +45,7 @@ mod keepers;
 mod mending;
 mod merging;
 mod notices;
+mod outages;
 mod peer_port;
 mod policy;
 mod probe;
@@ -107,7 +108,7 @@ pub fn number_list(nodes: &[u16]) -> String {
 pub use face::Face;
 pub use hooks::Hooks;
 pub use jobs::{OtherJobs, TellJobs};
-pub use mending::{Loss, has_other_node, is_repair_pending};
+pub use mending::{Loss, has_lost_identity, has_other_node, is_repair_pending, restore_identity};
 pub use questions::{Asked, NoAnswer};
 pub use rebase::{Diagnosis, Rebase};
 pub use rejoin::{Place, RejoinError, settle};

@@ -152,6 +152,10 @@ pub const PEER_SURVEY_MS_MAX: u64 = 3_000;
 pub const NODE_EXCHANGE_MS: u64 = 5_000;
 /// Milliseconds between two checks for a node that has come or gone, which starts an exchange early.
 pub const NODE_EXCHANGE_LOOK_MS: u64 = 500;
+/// Milliseconds for which a hook's output is awaited after it has exited.
+pub(crate) const HOOK_OUTPUT_MS_MAX: u64 = 200;
+/// Milliseconds between two probes for another machine with the virtual IP address; longer than it outlives a killed server.
+pub(crate) const RIVAL_PROBE_MS: u64 = 5_000;
 /// Milliseconds that a pause of the process lasts at least, and in which messages from before it have been read afterwards.
 pub const PAUSE_MS_MIN: u64 = 500;
 /// Milliseconds for which a clone of a pair's node is reported and refused after it was last heard: longer than it takes to dial again.

@@ -1,10 +1,14 @@
 //! For a node that does not start any more, because its log is damaged where its state needs it: what cannot be read is given up, all
 //! that stands behind it is kept and proposed again. Must never happen without a person's word. Here it is only ordered: the next start does it.
 
+use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::lockfile::DataLock;
+use holdfast_core::failover::Epoch;
 use holdfast_store::node::{Execution, applied_on_disk, forget_watermark};
 use holdfast_store::oplog::{self, Gap, LogError};
 
+use super::pki::PairPki;
 use super::rejoin::{Place, RejoinError, failed, order_rewind};
 use super::settings::SettingsCache;
 
@@ -13,6 +17,32 @@ use super::settings::SettingsCache;
 pub fn has_other_node(data: &std::path::Path, node: u16) -> bool {
     let pair = data.join("pair");
     pair.is_dir() && SettingsCache::open(&pair).is_ok_and(|cache| cache.latest().others(node).0.is_some())
+}
+
+/// Whether `node.toml` is missing or empty beside a log.
+#[must_use]
+pub fn has_lost_identity(data: &std::path::Path) -> bool {
+    let is_empty = |text: String| text.trim_matches(|c: char| c.is_whitespace() || c == '\0').is_empty();
+    let text = std::fs::read_to_string(data.join("node.toml"));
+    text.map_or_else(|error| error.kind() == std::io::ErrorKind::NotFound, is_empty)
+        && matches!(oplog::cluster_of(&data.join("log")), Ok(Some(_)))
+}
+
+/// Writes a lost `node.toml` again, from the pair's certificate or else the log. Returns whether it was lost.
+///
+/// # Errors
+/// [`RejoinError`] when neither can be read, or a server runs.
+pub fn restore_identity(data: &std::path::Path) -> Result<bool, RejoinError> {
+    let Ok(Some(cluster)) = oplog::cluster_of(&data.join("log")) else { return Ok(false) };
+    if !has_lost_identity(data) {
+        return Ok(false);
+    }
+    let _lock = DataLock::acquire(data).map_err(failed)?;
+    let node = match PairPki::load(&data.join("pair")).map_err(failed)? {
+        Some(pki) => pki.membership().member,
+        None => Epoch(oplog::read_last_position(&data.join("log")).map_err(failed)?.epoch).member(),
+    };
+    DataDir::restored(data, &cluster, node).map(|_| true).map_err(failed)
 }
 
 /// Whether the next start of a stopped node cuts or replaces its log, as after `log mend`.

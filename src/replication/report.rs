@@ -268,6 +268,20 @@ impl Group {
         })
     }
 
+    /// Whether this node is active while a machine of another pair answers at the other data node's address.
+    #[must_use]
+    pub fn is_active_beside_strangers(&self) -> bool {
+        let is_replaced = |peer| {
+            let links = self.context.contacts.list(&self.settings());
+            let stranger = crate::link::LinkError::CaUnknown.to_string();
+            !self.context.is_reached(peer)
+                && links.iter().any(|link| link.member == peer && link.error.as_ref() == Some(&stranger))
+        };
+        !self.node.is_clustered()
+            && self.node.role() == holdfast_store::node::Role::Active
+            && self.other_data().is_some_and(is_replaced)
+    }
+
     fn has_unmerged(&self) -> bool {
         self.other_data().is_some() && !(self.unmerged().is_empty() && self.peers_with_unmerged().is_empty())
     }

@@ -1,6 +1,7 @@
 //! Keeps the virtual IP address on the active node, or a cluster's leader, and runs the hooks. Must never hold the protocol up, nor touch
 //! the address of a server that this one is only a copy of.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
@@ -15,7 +16,7 @@ use holdfast_core::rows::Reference;
 use holdfast_core::view::ViewExt as _;
 use holdfast_store::node::{Node, Role};
 use holdfast_virtual_ip::limits::KEEP_MS;
-use holdfast_virtual_ip::{Keeper, Outcome, Problem, Target, local_addresses};
+use holdfast_virtual_ip::{Keeper, Outcome, Problem, Target, is_in_own_network, local_addresses};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -63,6 +64,8 @@ pub(crate) struct AddressReport {
 #[derive(Default)]
 pub(crate) struct VirtualIp {
     pub(crate) report: Mutex<AddressReport>,
+    /// The addresses that another machine answers for too, with its Ethernet address.
+    rivals: Mutex<BTreeMap<IpAddr, String>>,
     /// Where the server listens for clients; not set behind a reverse proxy.
     listen: OnceLock<SocketAddr>,
 }
@@ -112,7 +115,27 @@ pub(crate) async fn keep(context: Arc<Context>, node: Node, hooks: Hooks, roles:
     }
     let state = HookState::default();
     let keeping = keep_addresses(&context, (hooks.target(), &state), roles.clone());
-    tokio::join!(hooks.run_with(roles, || node.epoch(), &state), keeping);
+    tokio::select! {
+        _ = async { tokio::join!(hooks.run_with(roles, || node.epoch(), &state), keeping) } => {}
+        () = watch_rivals(&context) => {}
+    }
+}
+
+/// Probes for another machine with an address that this one holds. It counts when it has answered twice in a row.
+async fn watch_rivals(context: &Context) {
+    let (own, mut before) = (&context.exchange.virtual_ip, BTreeMap::new());
+    loop {
+        tokio::time::sleep(Duration::from_millis(crate::limits::RIVAL_PROBE_MS)).await;
+        let states = own.report.lock().addresses.clone();
+        let mut found = BTreeMap::new();
+        for ip in
+            states.iter().filter(|state| state.wanted && state.holds).filter_map(|state| state.address.parse().ok())
+        {
+            found.extend(blocking(context, move || Keeper::find_rival(ip)).await.map(|mac| (ip, mac)));
+        }
+        *own.rivals.lock() = found.clone().into_iter().filter(|(ip, _)| before.contains_key(ip)).collect();
+        before = found;
+    }
 }
 
 /// Whether this server was restored, and an admin has neither confirmed that it replaces the original nor made it a pair again. A restore
@@ -152,11 +175,13 @@ async fn keep_addresses(
         let states =
             keepers.iter().zip(outcomes).map(|(keeper, outcome)| state_of(own, keeper.target(), wanted, outcome));
         let addresses: Vec<VirtualIpState> = states.collect();
-        hooks.added.lock().retain(|ip| keepers.iter().all(|keeper| keeper.target().ip != *ip));
+        hooks.added.lock().retain(|ip, _| keepers.iter().all(|keeper| keeper.target().ip != *ip));
         let watched = if has_hook_run { watch_added(hooks, role) } else { Vec::new() };
         // A hook may have rights that the server lacks.
         let is_wrong = addresses.iter().any(needs_hook) || watched.iter().any(|state| state.wanted != state.holds);
-        if has_hook_run && !is_cut_off && is_wrong {
+        // Added before the machine's own address is back, the hook's would become the primary one.
+        let has_own = || hooks.added.lock().iter().all(|(ip, needs_own)| !needs_own || is_in_own_network(*ip));
+        if has_hook_run && !is_cut_off && is_wrong && has_own() {
             hooks.repeat();
         }
         publish(own, AddressReport { addresses, watched, hook_failure: hooks.failure(), are_hooks_withheld: false });
@@ -173,10 +198,12 @@ fn watch_added(hooks: &HookState, role: Role) -> Vec<VirtualIpState> {
         address: ip.to_string(),
         wanted: role == Role::Active,
         holds: present.contains(&ip),
-        detail: Some(format!("its hook is repeated. Check the hook, or run `holdfast pair set --virtual-ip {ip}`")),
+        detail: Some(
+            "its hook is repeated while the machine has its own address. Check the network and the hook".to_owned(),
+        ),
         ..VirtualIpState::default()
     };
-    added.into_iter().map(state).collect()
+    added.into_keys().map(state).collect()
 }
 
 fn follow_targets(keepers: &mut Vec<Keeper>, targets: &[Target]) {
@@ -202,7 +229,8 @@ fn step(keeper: &mut Keeper, wanted: bool, has_hook_run: bool) -> Outcome {
 }
 
 fn state_of(own: &VirtualIp, target: &Target, wanted: bool, outcome: Outcome) -> VirtualIpState {
-    let problem = outcome.problem.or_else(|| own.check_listening(target.ip).err());
+    let rival = own.rivals.lock().get(&target.ip).filter(|_| wanted).cloned().map(Problem::InUse);
+    let problem = outcome.problem.or(rival).or_else(|| own.check_listening(target.ip).err());
     VirtualIpState {
         address: target.ip.to_string(),
         from_hook: target.hook_prefix.is_some(),
@@ -258,7 +286,8 @@ fn alarms_of(node: &str, report: &AddressReport, of_hooks: &[&str]) -> Vec<Addre
     let mut found = Vec::new();
     for state in report.addresses.iter().chain(&report.watched) {
         let (ip, why) = (&state.address, state.detail.as_deref().unwrap_or("its hook has not added it"));
-        let is_deaf = state.problem.as_deref() == Some(Problem::NotListening.code());
+        let codes = [Problem::NotListening.code(), Problem::InUse(String::new()).code()];
+        let is_deaf = state.problem.as_deref().is_some_and(|code| codes.contains(&code));
         if state.wanted && (!state.holds || is_deaf) {
             found.push((Down, format!("the virtual IP address {ip} does not lead to the active node {node}: {why}")));
         } else if state.holds && !state.wanted {

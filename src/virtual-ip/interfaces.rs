@@ -39,6 +39,20 @@ pub fn local_addresses() -> io::Result<Vec<IpAddr>> {
     Ok(Interfaces::read()?.addresses.into_iter().map(|address| address.ip).collect())
 }
 
+/// Whether this machine has another address in the network of `ip`.
+#[must_use]
+pub fn is_in_own_network(ip: IpAddr) -> bool {
+    Interfaces::read().is_ok_and(|now| now.addresses.iter().any(|own| own.ip != ip && own.covers(ip)))
+}
+
+/// Whether any interface but the loopback has an address and a carrier; true if that cannot be read.
+#[must_use]
+pub fn has_network() -> bool {
+    let Ok(now) = Interfaces::read() else { return true };
+    let mut addresses = now.addresses.iter().filter(|own| !own.ip.is_loopback());
+    addresses.any(|own| now.named(&own.interface).is_some_and(|interface| interface.has_carrier))
+}
+
 /// A network interface.
 #[derive(Clone, Debug)]
 pub(crate) struct Interface {

@@ -26,7 +26,7 @@ pub enum Problem {
     #[error("the address is part of the network settings of {0}: choose an unused one, or remove it there")]
     Reserved(String),
     /// Another machine answers for it.
-    #[error("the machine with the Ethernet address {0} already uses the address: choose an unused one")]
+    #[error("the machine with the Ethernet address {0} uses the address: remove it there, or choose an unused one")]
     InUse(String),
     /// It cannot be removed without the machine's own address.
     #[error(
@@ -135,6 +135,13 @@ impl Keeper {
         keeper.check_permission(interface, prefix)?;
         let IpAddr::V4(ip) = ip else { return Ok(()) };
         find_owner(interface, ip)?.map_or(Ok(()), |mac| Err(Problem::InUse(mac)))
+    }
+
+    /// The Ethernet address of another machine that answers for an IPv4 address which this one holds. Blocks for about a second.
+    #[must_use]
+    pub fn find_rival(ip: IpAddr) -> Option<String> {
+        let (IpAddr::V4(v4), Ok(now)) = (ip, Interfaces::read()) else { return None };
+        find_owner(now.named(&now.addresses.iter().find(|own| own.ip == ip)?.interface)?, v4).ok()?
     }
 
     fn copies<'a>(&self, now: &'a Interfaces) -> impl Iterator<Item = &'a Address> + use<'a> {

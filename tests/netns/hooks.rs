@@ -144,7 +144,7 @@ fn the_address_of_an_admins_own_hook_is_watched() {
         let script = format!("[ -e {} ] || ip address $1 {VIRTUAL}/24 dev eth0\nexit 0\n", broken.display());
         std::fs::write(&hook, script).unwrap();
         let hooks = format!("on_active = \"sh {0} add\"\non_standby = \"sh {0} del\"\n", hook.display());
-        let pair = Pair::start(&lan, Plan { tls: false, hooks, ..Plan::default() }).await;
+        let pair = Pair::start(&lan, Plan { tls: false, witness: false, hooks, ..Plan::default() }).await;
         let is_reported = async || pair.a.run(&["status"]).await["first_finding"]["code"] == "virtual_ip_down";
         reached(&pair, "before").await;
         assert!(!is_reported().await);
@@ -154,6 +154,34 @@ fn the_address_of_an_admins_own_hook_is_watched() {
         until("the status says so", async || is_reported().await.then_some(())).await;
         std::fs::remove_file(&broken).unwrap();
         reached(&pair, "after").await;
+        until("the alarm ends", async || (!is_reported().await).then_some(())).await;
+
+        // While the machine has no address of its own, the hook's would become the primary one.
+        let own = Place::A.address();
+        pair.a.run(&["pair", "set", "--auto-promote", "false"]).await;
+        ip(&lan, Place::A, "-4 address flush dev eth0");
+        pair.a
+            .until_status("cut off for a while", |status| {
+                status["pair"]["members"][1]["heard_ms_ago"].as_u64() > Some(3_000)
+            })
+            .await;
+        assert!(!has_it(&lan, Place::A));
+        ip(&lan, Place::A, &format!("address add {own}/24 dev eth0"));
+        reached(&pair, "back").await;
+        assert!(ip(&lan, Place::A, &format!("route get {}", Place::B.address())).contains(&format!("src {own} ")));
+    });
+}
+
+#[test]
+fn another_machine_with_the_address_is_reported() {
+    on_a_lan(async |lan| {
+        let dir = tempfile::tempdir().unwrap();
+        let pair = pair_with_hooks(&lan, dir.path()).await;
+        let is_reported = async || pair.a.run(&["status"]).await["first_finding"]["code"] == "virtual_ip_down";
+        reached(&pair, "before").await;
+        ip(&lan, Place::C, &format!("address add {VIRTUAL}/24 dev eth0"));
+        until("the status says so", async || is_reported().await.then_some(())).await;
+        ip(&lan, Place::C, &format!("address del {VIRTUAL}/24 dev eth0"));
         until("the alarm ends", async || (!is_reported().await).then_some(())).await;
     });
 }

@@ -63,10 +63,17 @@ fn of_pair(group: &Group) -> Vec<Finding> {
         );
         found.push(Finding::new(FindingCode::PromotedUnproven, text).about([other]).since(Some(since_ms)));
     }
+    if group.is_active_beside_strangers() {
+        let text = "This machine is active, and a server of another pair answers at the other node's address. If that one was restored, both \
+                    accept messages: stop this server, run `holdfast pair invite` there and `holdfast pair join --set-data-aside INVITATION` \
+                    here. If the address has only been reused, run `holdfast pair leave` here.";
+        found.push(Finding::new(FindingCode::PairMadeAnew, text));
+    }
     let cloned: Vec<String> = group.cloned_nodes().into_iter().map(name).collect();
     if !cloned.is_empty() {
         let text = format!(
-            "Two machines run as {}, as after cloning a virtual machine. Stop the server on the copy, and empty its data directory.",
+            "Two machines run as {}, as after cloning a virtual machine. Stop the server on the copy, and empty its data directory. If the copy \
+             was promoted, first bring its messages back with `holdfast merge --data-dir`.",
             cloned.join(" and ")
         );
         found.push(Finding::new(FindingCode::NodeCloned, text).about(cloned));

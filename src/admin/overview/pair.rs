@@ -88,7 +88,7 @@ fn standing(pair: &PairStatus, now_ms: u64) -> Option<Finding> {
         PairCondition::NoActive => (
             FindingCode::NoActive,
             "No machine is active, so nobody can write. If this lasts longer than a minute, check that both machines are running and can reach each other. \
-             If the other one is permanently lost, run `holdfast promote --force` here.",
+             If the other one is permanently lost, run `holdfast promote --force` here. If this machine is a clone of a node, stop it instead.",
         ),
         PairCondition::Isolated => (
             FindingCode::Isolated,
