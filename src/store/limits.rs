@@ -173,3 +173,9 @@ pub const DISK_FULL_RETRY_MS: u64 = 200;
 pub const LINEAGE_POSITIONS_MAX: usize = 16_384;
 /// Records between two progress lines while the state at a fork is rebuilt: a few seconds.
 pub const REPLAY_REPORT_RECORDS: u64 = 500_000;
+/// A state without a chain hash of up to this size is verified before the node starts, which takes seconds.
+pub(crate) const UNBOUND_STATE_BYTES_AT_START_MAX: u64 = 64 << 20;
+/// The free space for that verification, as a multiple of the state's size.
+pub(crate) const UNBOUND_STATE_ROOM_FACTOR: u64 = 3;
+/// The niceness of the thread that verifies a larger one.
+pub(crate) const UNBOUND_STATE_NICE: i32 = 10;

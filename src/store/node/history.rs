@@ -23,12 +23,13 @@ pub(super) fn contradicts(log: &LogReader, record: Applied, chain: Option<Digest
     }
 }
 
-/// The snapshots that the log contradicts, with their last records.
-pub(super) fn foreign_snapshots(data: &Path, log: &LogReader) -> Vec<(Applied, PathBuf)> {
+/// The snapshots that the log contradicts, or that were made of a foreign state from `foreign_from` on, with their last records.
+pub(super) fn foreign_snapshots(data: &Path, log: &LogReader, foreign_from: Option<u64>) -> Vec<(Applied, PathBuf)> {
     let foreign = |dir: PathBuf| {
         let manifest = snapshot::read_manifest(&dir).ok()?;
         let record = Applied { epoch: manifest.epoch, index: manifest.index };
-        contradicts(log, record, parse_chain(&manifest.chain)).then_some((record, dir))
+        let is_derived = foreign_from.is_some_and(|index| record.index >= index);
+        (is_derived || contradicts(log, record, parse_chain(&manifest.chain))).then_some((record, dir))
     };
     snapshot::list_snapshots(&data.join("snapshots")).unwrap_or_default().into_iter().filter_map(foreign).collect()
 }

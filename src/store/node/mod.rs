@@ -17,6 +17,7 @@ mod history;
 mod loss;
 mod queue;
 mod start;
+mod unbound;
 mod watermark;
 mod writer;
 

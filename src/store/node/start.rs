@@ -15,6 +15,7 @@ use super::apply::{Applier, ApplyThread};
 use super::fence::Fence;
 use super::gate::Gate;
 use super::queue::{Queue, Work};
+use super::unbound::Unbound;
 use super::watermark::{Marks, Watermark};
 use super::writer::LogThread;
 use super::{EventSink, Node, NodeEvents, Role, Shared, history, loss};
@@ -227,6 +228,9 @@ impl Node {
         }
         let threads: [JoinHandle<()>; 2] =
             [spawn("log", &shared, move || log_thread.run())?, spawn("apply", &shared, move || apply_thread.run())?];
+        if let Some(unbound) = Unbound::of(options, &shared.reader) {
+            unbound.verify_in_background(options.on_fatal.clone()).map_err(StartError::Thread)?;
+        }
         Ok(Self { shared, threads: Arc::new(Mutex::new(threads.into())), inline: None })
     }
 }
@@ -313,21 +317,30 @@ fn lost_records(log: &LogWriter, applied: Applied) -> Option<(u64, u64)> {
 /// Quarantines the state and the snapshots that are of another history than the log. Gives the state as it was, or a rebuilt one.
 fn without_other_history(
     opened: Result<Opened, ProjectionError>,
-    (data, state): (&Path, &Options),
+    (options, state): (&NodeOptions, &Options),
     log: &LogReader,
 ) -> Result<Result<Opened, ProjectionError>, StartError> {
-    let mut foreign = history::foreign_snapshots(data, log);
+    let failed = |error| StartError::Replay(format!("cannot verify or quarantine the state: {error}"));
+    let (data, unbound) = (&options.data, Unbound::of(options, log));
+    let (mut foreign, mut foreign_from) = (Vec::new(), None);
     let own = match opened {
         Ok(opened) => {
             let chain = opened.projection.stored_chain().map_err(StartError::State)?;
-            let is_foreign = history::contradicts(log, opened.applied, chain);
+            let is_contradicted = history::contradicts(log, opened.applied, chain);
+            if let Some(unbound) = unbound.as_ref().filter(|_| !is_contradicted) {
+                foreign_from = unbound.judge(&opened, chain.is_some()).map_err(failed)?;
+            }
+            let is_foreign = is_contradicted || foreign_from.is_some_and(|index| opened.applied.index >= index);
             foreign.extend(is_foreign.then(|| (opened.applied, data.join("state"))));
             (!is_foreign).then_some(Ok(opened))
         }
         failed => Some(failed),
     };
-    history::quarantine_other_history(data, &foreign)
-        .map_err(|error| StartError::Replay(format!("cannot quarantine the state: {error}")))?;
+    foreign.extend(history::foreign_snapshots(data, log, foreign_from));
+    history::quarantine_other_history(data, &foreign).map_err(failed)?;
+    if foreign_from.is_some() || !matches!(own, Some(Ok(_))) {
+        unbound.map_or(Ok(()), |unbound| unbound.forget()).map_err(failed)?;
+    }
     Ok(own.unwrap_or_else(|| Projection::rebuild(state, "the state is of another history than the log")))
 }
 
@@ -344,7 +357,7 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
         Projection::open
     };
     let needs_mending = || options.alone && (last == 0 || newest_snapshot(&options.data) > last);
-    let opened = match without_other_history(open(&state), (&options.data, &state), &log.reader())? {
+    let opened = match without_other_history(open(&state), (options, &state), &log.reader())? {
         Ok(opened) if opened.applied.index > last && !needs_mending() => {
             let (ahead, chain) = (opened.applied, opened.projection.stored_chain().map_err(StartError::State)?);
             drop(opened);
@@ -362,6 +375,10 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
             let reason = format!("the state is at index {}, the log begins at {first}", opened.applied.index);
             drop(opened);
             Projection::rebuild(&state, &reason).map_err(StartError::State)?
+        }
+        Ok(opened) if is_behind_damage(&opened, log, &options.data) => {
+            drop(opened);
+            Projection::rebuild(&state, "the log is damaged after the state").map_err(StartError::State)?
         }
         Ok(opened) => opened,
         Err(damage) if damage.is_rebuildable() => {
@@ -381,6 +398,12 @@ fn open_state(options: &NodeOptions, log: &LogWriter, marks: &mut Marks) -> Resu
     }
     opened.projection.bind_log(log.reader());
     Ok(opened)
+}
+
+/// Whether the state needs damaged records that the newest snapshot includes.
+fn is_behind_damage(opened: &Opened, log: &LogWriter, data: &Path) -> bool {
+    let last = log.reader().damage().known().and_then(|found| found.gaps.iter().map(|gap| gap.last).max());
+    last.is_some_and(|last| opened.applied.index < last && last <= newest_snapshot(data))
 }
 
 /// Applies the entries after `range.0` up to `range.1`; returns how many. Reading, which verifies every record, has a
