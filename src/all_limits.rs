@@ -62,6 +62,8 @@ pub const SHUTDOWN_HAND_OVER_MS: u64 = 1_500;
 
 /// Bytes of a file that describes a backup target, or has one of its secrets: a description, a key and certificates fit twice.
 pub const BACKUP_TARGET_FILE_BYTES_MAX: u64 = 64 << 10;
+/// How long the doctor keeps asking a process that holds the data directory and does not answer.
+pub(crate) const DOCTOR_ANSWER_SECONDS_MAX: u64 = 10;
 /// How often the command line asks the server how far a job is.
 pub const RESTORE_LOOK_MS: u64 = 200;
 

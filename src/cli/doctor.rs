@@ -2,17 +2,20 @@
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use holdfast_admin::doctor::{Patient, Report, examine_all};
 use holdfast_base::config::Config;
 use holdfast_base::ops::check::Verdict;
-use holdfast_base::ops::lockfile;
+use holdfast_base::ops::{lockfile, startup};
 use hyper::Method;
 
-use super::admin_client::AdminClient;
+use super::admin_client::{AdminClient, AdminError};
 use super::serve::{load_config, no_flags};
+use super::status::{OVERVIEW_PATH, STATUS_PATH};
 use super::{CliError, Global, Output, output};
+use crate::limits::{DOCTOR_ANSWER_SECONDS_MAX, JOIN_POLL_MS, SUPPORT_PART_SECONDS_MAX};
 
 /// `holdfast doctor`
 #[derive(Debug, Args)]
@@ -43,28 +46,50 @@ struct Shown<'a> {
 pub(crate) fn run(global: &Global, args: &DoctorArgs, output: &Output) -> Result<(), CliError> {
     let loaded = load_config(&global.data, args.config.as_deref(), no_flags())?;
     let configured = loaded.config.listen_address().map_err(CliError::usage)?;
+    let client = AdminClient::new(&global.data).with_timeout(Duration::from_secs(SUPPORT_PART_SECONDS_MAX));
+    let silence = silence_of(&global.data);
     let patient = Patient {
         data: &global.data,
         loaded: &loaded,
         listen: running_address(&global.data).unwrap_or(configured),
-        people_host: people_host(global, &loaded.config),
+        people_host: people_host(silence.is_none().then_some(&client), &loaded.config),
         log_time_ms: None,
     };
-    let mut report = examine_all(patient).map_err(CliError::failed)?;
-    let client = AdminClient::new(&global.data)
-        .with_timeout(std::time::Duration::from_secs(crate::limits::SUPPORT_PART_SECONDS_MAX));
-    if let Ok(status) = client.request_blocking(Method::GET, super::site::PATH, None) {
-        report.add_sites(&status);
+    let (mut report, mut resume) = (examine_all(patient).map_err(CliError::failed)?, None);
+    if let Some(why) = silence {
+        report.add_silence(&why);
+    } else {
+        // Before the alarms, which mostly follow from it.
+        resume = super::pair_restore::next_step(&client, &global.data).filter(|_| report.verdict != Verdict::Fail);
+        report.add_sites(&client.request_blocking(Method::GET, super::site::PATH, None).unwrap_or_default());
         report.add_calls(&client.request_blocking(Method::GET, super::calls::PATH, None).unwrap_or_default());
-        report
-            .add_alarms(&client.request_blocking(Method::GET, super::status::OVERVIEW_PATH, None).unwrap_or_default());
+        match client.request_blocking(Method::GET, OVERVIEW_PATH, None) {
+            Ok(overview) => report.add_alarms(&overview),
+            Err(AdminError::Problem(problem)) if problem.status >= 500 => report.add_silence(&problem.code),
+            Err(_) => {}
+        }
     }
-    let is_restoring = super::pair_restore::plan_file(&global.data).exists() && report.has_alarm("restore_standby");
-    let resume = (is_restoring && report.verdict != Verdict::Fail).then_some(super::pair_restore::RESUME);
     let next_step = resume.or(report.next_step());
     let text = format!("{}\nNext step: {}\n", text(&report), next_step.unwrap_or("none. All is well."));
     output.show(&Shown { report: &report, next_step }, &text)?;
     if report.verdict == Verdict::Fail { Err(CliError::Reported) } else { Ok(()) }
+}
+
+/// Why the process that holds the data directory does not answer; `None` if it does, is starting, or there is none.
+fn silence_of(data: &Path) -> Option<String> {
+    let patience = Duration::from_secs(DOCTOR_ANSWER_SECONDS_MAX);
+    let (client, deadline) = (AdminClient::new(data).with_timeout(patience), Instant::now() + patience);
+    loop {
+        lockfile::holder(data).ok()??;
+        let error = client.request_blocking(Method::GET, STATUS_PATH, None).err()?;
+        if startup::read(data).is_some() {
+            return None;
+        }
+        if Instant::now() >= deadline {
+            return Some(error.to_string());
+        }
+        std::thread::park_timeout(Duration::from_millis(JOIN_POLL_MS));
+    }
 }
 
 /// The address of the server that is running on this data directory, if any.
@@ -74,13 +99,12 @@ fn running_address(data: &Path) -> Option<SocketAddr> {
 }
 
 /// The host that people type: as configured, else one that the running server misses in its certificate.
-fn people_host(global: &Global, config: &Config) -> Option<String> {
+fn people_host(client: Option<&AdminClient>, config: &Config) -> Option<String> {
     if let Some(configured) = config.public_url() {
         return Some(configured.host().to_owned());
     }
     // A server that does not run has nobody who could be shut out.
-    let client = AdminClient::new(&global.data);
-    let certificate = client.request_blocking(Method::GET, "/api/v1/admin/certificate", None).ok()?;
+    let certificate = client?.request_blocking(Method::GET, "/api/v1/admin/certificate", None).ok()?;
     certificate["unnamed_hosts"][0].as_str().map(str::to_owned)
 }
 

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use holdfast_backup::restore::{self, Moment, RestoreOptions};
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_core::entry::{Entry, Origin};
 use holdfast_replication::{Diagnosis, Loss, Place, Rebase};
@@ -10,7 +11,9 @@ use holdfast_store::node::Execution;
 use holdfast_store::oplog::{self, Gap, Met, describe};
 use serde_json::{Value, json};
 
+use super::output::complain;
 use super::pair::confirmed;
+use super::restore::{From, Said, blocking, refused};
 use super::{CliError, Global, Output, as_owner};
 
 /// `holdfast log …`
@@ -44,18 +47,22 @@ Examples:
     Dump(DumpArgs),
     /// Repair a damaged or shortened log, so that the server can start
     #[command(after_help = "\
-Use this when a damaged log prevents the server from starting and neither
-another node nor a newer backup has the missing records. Stop the server first.
+Use this when the log is damaged and no other node has the missing records.
+Stop the server first. With --from or --target-file, it takes what it can from
+a backup, and keeps all that the log has after it. It also rewrites a lost
+node.toml.
+
 Shows what will be lost and asks for confirmation. All records after the damage
 are kept: the next start reapplies them and marks their messages as late.
 
 If an intact state or snapshot has what the log has lost, nothing is discarded:
 a new log begins after it, and the old one moves to quarantine/.
 
-Example:
-  holdfast log mend --data /srv/holdfast")]
+Examples:
+  holdfast log mend --data /srv/holdfast
+  holdfast log mend --data /srv/holdfast --from /mnt/usb/backups --key key.txt")]
     #[command(visible_alias = "repair")]
-    Mend(MendArgs),
+    Mend(Box<MendArgs>),
     /// Return to a quarantined state, and merge what was written since
     #[command(after_help = "\
 For a single server whose log lost records that the state still had. Stop the
@@ -100,6 +107,11 @@ pub struct MendArgs {
     /// Do not ask for confirmation
     #[arg(long)]
     pub yes: bool,
+    #[command(flatten)]
+    from: From,
+    /// With --from or --target-file: the backup to use [default: the newest]
+    #[arg(long, value_name = "NAME")]
+    backup: Option<String>,
 }
 
 /// `holdfast log dump`
@@ -140,8 +152,14 @@ pub(super) fn place_of(dir: &DataDir) -> Result<Place, CliError> {
 
 fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliError> {
     as_owner(&global.data)?;
+    if holdfast_replication::restore_identity(&global.data).map_err(CliError::failed)? {
+        complain(&"node.toml was rewritten from the log.");
+    }
     let (dir, _lock) = DataDir::open_locked(&global.data).map_err(CliError::failed)?;
     let place = place_of(&dir)?;
+    if args.from.place.is_given() {
+        fetch_snapshot(&place, args)?;
+    }
     let diagnosis = Diagnosis::of(&place).map_err(CliError::failed)?;
     if let Diagnosis::Rebase(plan) = &diagnosis {
         return rebase(&place, plan, args.yes, output);
@@ -162,7 +180,7 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     text.push_str(
         "\n\nMessages sent after the damage cannot be identified by their numbers. They return as first sent, even if they were edited \
          or deleted since, without reactions or forwards, and replies to them go to the channel. Messages in a channel or thread whose \
-         creation is lost do not return. Restore a backup instead if it has these records.",
+         creation is lost do not return. If a backup has these records, add --from.",
     );
     if loss.has_other {
         text.push_str(
@@ -175,6 +193,27 @@ fn mend(global: &Global, args: &MendArgs, output: &Output) -> Result<(), CliErro
     loss.accept(&place).map_err(CliError::failed)?;
     let lost: Vec<Value> = loss.gaps.iter().map(gap_json).collect();
     output.show(&json!({ "lost": lost, "kept": loss.kept }), &format!("{text}\n\nNow start the server."))
+}
+
+/// Gives the stopped node the state at the end of a backup as a snapshot.
+fn fetch_snapshot(place: &Place, args: &MendArgs) -> Result<(), CliError> {
+    let progress = Said::new();
+    blocking(|cancel| {
+        let options = RestoreOptions {
+            repository: args.from.repository()?,
+            keys: args.from.keys()?,
+            signer: args.from.signer.clone(),
+            moment: args.backup.clone().map_or(Moment::Latest, Moment::Backup),
+            destination: place.data.clone(),
+            force: false,
+            skip_damaged_files: false,
+            in_use: None,
+        };
+        let fetched =
+            restore::fetch_snapshot(&options, (place.cluster, place.origin.site), &|at| progress.say(at), cancel);
+        complain(&format!("The backup has the records up to {}.", fetched.map_err(|error| refused(&error))?));
+        Ok(())
+    })
 }
 
 fn recover(global: &Global, directory: &std::path::Path, yes: bool, output: &Output) -> Result<(), CliError> {
@@ -316,6 +355,6 @@ mod tests {
         assert!(matches!(parse("log dump --from 7").unwrap(), LogCommand::Dump(DumpArgs { from: Some(7) })));
         assert!(matches!(parse("log dump").unwrap(), LogCommand::Dump(DumpArgs { from: None })));
         parse("log dump --from -1").unwrap_err();
-        assert!(matches!(parse("log mend --yes").unwrap(), LogCommand::Mend(MendArgs { yes: true })));
+        assert!(matches!(parse("log mend --yes").unwrap(), LogCommand::Mend(args) if args.yes));
     }
 }

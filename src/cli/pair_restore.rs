@@ -12,6 +12,7 @@ use holdfast_backup::restore::{self, RestorePreview, RestoreReport};
 use holdfast_base::clock::now_ms;
 use holdfast_base::input::time::moment;
 use holdfast_base::ops::durable_file::{remove_durably, write_private};
+use holdfast_core::command::LEVEL;
 use hyper::Method;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -29,8 +30,10 @@ use crate::limits::RESTORE_LOOK_MS;
 
 const RESTORE_PATH: &str = "/api/v1/admin/restore/server";
 const PAIR_PATH: &str = "/api/v1/admin/pair";
+const START_AGAIN: &str =
+    "The restore of the pair was interrupted before it changed any data: run `holdfast pair restore` again.";
 const LOOK: Duration = Duration::from_millis(RESTORE_LOOK_MS);
-pub(super) const RESUME: &str = "Finish the restore of the pair: run `holdfast pair restore --resume`.";
+const RESUME: &str = "Finish the restore of the pair: run `holdfast pair restore --resume`.";
 
 #[derive(Clone, Debug, Args)]
 #[command(after_help = "\
@@ -88,6 +91,7 @@ struct Settings {
     auto_promote: bool,
     reference: Option<String>,
     timings: serde_json::Map<String, Value>,
+    level: u32,
     level_held: Option<u32>,
     virtual_ip: Option<String>,
 }
@@ -126,7 +130,7 @@ struct Plan {
 }
 
 /// Exists from the confirmation until a run sees all members back.
-pub(super) fn plan_file(data: &Path) -> PathBuf {
+fn plan_file(data: &Path) -> PathBuf {
     data.join("run").join("pair-restore.json")
 }
 
@@ -141,6 +145,13 @@ impl Plan {
 
     fn write(&self, data: &Path) -> Result<(), CliError> {
         write_private(&plan_file(data), &serde_json::to_vec(self).map_err(CliError::failed)?).map_err(CliError::failed)
+    }
+
+    /// Whether the server still is the member that it was. A restored one belongs to no pair, or has other certificates.
+    fn is_unrestored(&self, pair: &PairView) -> bool {
+        let own =
+            pair.settings.iter().flat_map(|settings| &settings.members).find(|one| one.number == pair.status.member);
+        self.settings.iter().any(|before| own.is_some_and(|own| before.members.contains(own)))
     }
 
     /// The former members whose place nobody has taken.
@@ -159,6 +170,16 @@ fn call<T: DeserializeOwned>(
     serde_json::from_value(client.request_blocking(method, path, body)?).map_err(CliError::failed)
 }
 
+/// What an unfinished run on the running server needs.
+pub(super) fn next_step(client: &AdminClient, data: &Path) -> Option<&'static str> {
+    let (plan, pair) = (Plan::read(data).ok()?, PairView::read(client).ok()?);
+    let lacks_members = !plan.missing(&pair).is_empty();
+    match plan.is_unrestored(&pair) {
+        true => lacks_members.then_some(START_AGAIN),
+        false => (lacks_members || plan.settings.is_some() && pair.settings.is_some()).then_some(RESUME),
+    }
+}
+
 pub(super) fn run(global: &Global, args: &PairRestoreArgs, output: &Output) -> Result<(), CliError> {
     // Only root may be able to read it.
     let key = args.key.as_deref().map(text_of).transpose()?;
@@ -166,9 +187,16 @@ pub(super) fn run(global: &Global, args: &PairRestoreArgs, output: &Output) -> R
     as_owner(data)?;
     let client = AdminClient::new(data);
     let mut plan = if args.resume { Plan::read(data)? } else { begin(&client, data, args, key)? };
-    let report = follow_restore(&client, &plan)?;
+    let report = follow_restore(&client, &plan).inspect_err(|_| {
+        if PairView::read(&client).is_ok_and(|pair| plan.is_unrestored(&pair) && plan.missing(&pair).is_empty()) {
+            drop(remove_durably(&plan_file(data)));
+        }
+    })?;
     if let Some(report) = &report {
         complain(&(summary_text(report) + "All users must sign in again.\n" + &checklist_text(report, true)));
+        complain(
+            &"Backups from after this moment stay pinned, with an alarm, until you accept their loss: see `holdfast backup status`.\n",
+        );
     }
     let invited = invite(&client, &plan)?;
     if let Some(settings) = plan.settings.take() {
@@ -202,16 +230,29 @@ fn begin(client: &AdminClient, data: &Path, args: &PairRestoreArgs, key: Option<
     if client.request_blocking(Method::GET, STATUS_PATH, None)?["role"] != "active" || pair.status.role != "active" {
         return Err(CliError::failed("this is not the active node; `holdfast status` shows which one is"));
     }
-    let plan = Plan { others: pair.others(), settings: pair.settings };
-    if plan.others.iter().all(Member::is_witness) && plan_file(data).exists() {
+    if next_step(client, data) == Some(RESUME) {
         return Err(CliError::failed(RESUME));
     }
+    if pair.settings.as_ref().is_some_and(|settings| settings.level < LEVEL) {
+        return Err(CliError::failed(
+            "the pair still uses the features of an older version, which a restore would end: update all members, then run \
+             `holdfast pair set --level-held 0`",
+        ));
+    }
+    // An interrupted run may have removed the standby.
+    let earlier = Plan::read(data).ok().filter(|earlier| earlier.is_unrestored(&pair));
+    let mut others = pair.others();
+    others.extend(earlier.iter().flat_map(|earlier| earlier.missing(&pair)).cloned());
+    let plan = Plan { others, settings: pair.settings };
     let mut body = json!({
         "target": args.target.clone().map_or_else(|| only_target(client), Ok)?, "backup": args.backup, "history": args.history,
         "to_time_ms": args.to_time.map(|at| at.as_millisecond().max(0)), "key": key, "purpose": "replacement", "remove_standby": true,
     });
     let found: Found = call(client, Method::POST, &format!("{RESTORE_PATH}/look"), Some(&body))?;
     complain(&preview_text(&found.preview));
+    if found.preview.encrypted && args.key.is_none() {
+        return Err(CliError::usage("this backup is encrypted: add --key FILE"));
+    }
     if !args.yes && !confirmed("Take the pair back to this moment?")? {
         return Err(CliError::failed("nothing was done"));
     }
@@ -266,13 +307,8 @@ fn follow_restore(client: &AdminClient, plan: &Plan) -> Result<Option<RestoreRep
         report = job.report;
         std::thread::park_timeout(LOOK);
     }
-    // The restored server belongs to no pair, or to one with other certificates.
-    let pair = PairView::read(client)?;
-    let own = pair.settings.iter().flat_map(|settings| &settings.members).find(|one| one.number == pair.status.member);
-    if plan.settings.iter().any(|before| own.is_some_and(|own| before.members.contains(own))) {
-        return Err(CliError::failed(
-            "the restore did not finish, and nothing was restored; start it again without --resume",
-        ));
+    if plan.is_unrestored(&PairView::read(client)?) {
+        return Err(CliError::failed(START_AGAIN));
     }
     wait_for_answer(client, STATUS_PATH, |status| status["role"] == "active")?;
     Ok(report)

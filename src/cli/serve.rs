@@ -13,10 +13,10 @@ use holdfast_base::ops::ballast;
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::disk::DiskReserve;
 use holdfast_base::ops::limits::raise_open_files;
-use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::ops::lockfile::{self, DataLock};
 use holdfast_base::ops::log_ring::LogRing;
 use holdfast_base::ops::logging::{self, LogGuard, LogOptions};
-use holdfast_base::ops::restore_purpose;
+use holdfast_base::ops::{restore_purpose, startup};
 use holdfast_base::rate_limit::LoginLimits;
 use holdfast_replication::Hooks;
 use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
@@ -79,6 +79,16 @@ impl ServeArgs {
 
 /// Runs the server until it is told to stop. Blocks.
 pub(crate) fn run(global: &Global, args: &ServeArgs, output: &Output) -> Result<(), CliError> {
+    start(global, args, output).inspect_err(|error| {
+        // The doctor tries the port and the flags itself, and a second server says nothing about the first.
+        let is_free = matches!(lockfile::holder(&global.data), Ok(None));
+        if is_free && error.exit_code() == 1 && !error.to_string().starts_with("cannot listen") {
+            startup::note_failure(&global.data, Some(&error.to_string()));
+        }
+    })
+}
+
+fn start(global: &Global, args: &ServeArgs, output: &Output) -> Result<(), CliError> {
     let loaded = args.load_config(&global.data)?;
     as_owner(&global.data)?;
     if loaded.config.storage.require_encrypted {
@@ -190,12 +200,8 @@ pub(super) fn watch_signals(shutdown: CancellationToken) -> Result<JoinHandle<En
 async fn serve(options: ServiceOptions, output: &Output) -> Result<Ended, CliError> {
     let shutdown = CancellationToken::new();
     let signalled = watch_signals(shutdown.clone())?;
-    let data = options.dir.root().to_owned();
-    let opened = Service::open(options).await.map_err(|error| error.to_string());
-    // The doctor tries the port itself.
-    let failure = opened.as_ref().err().filter(|reason| !reason.starts_with("cannot listen"));
-    holdfast_base::ops::startup::note_failure(&data, failure.map(String::as_str));
-    let service = opened.map_err(CliError::failed)?;
+    startup::note_failure(options.dir.root(), None);
+    let service = Service::open(options).await.map_err(CliError::failed)?;
     reload_on_hangup(&service)?;
     announce(&service, output)?;
     let ended = service.run(shutdown).await.map_err(CliError::failed)?;

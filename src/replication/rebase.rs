@@ -7,8 +7,12 @@ use std::{fs, io};
 
 use data_encoding::HEXLOWER;
 use holdfast_base::ops::durable_file::{create_private_dir, sync_dir};
-use holdfast_core::ids::Hlc;
+use holdfast_core::command::{Command, Envelope};
+use holdfast_core::entry::EntryKind;
+use holdfast_core::ids::{ChannelId, Hlc};
 use holdfast_core::keys::Key;
+use holdfast_core::retention::{floor, scan};
+use holdfast_core::rows;
 use holdfast_core::view::View as _;
 use holdfast_store::last_copy;
 use holdfast_store::node::{quarantine_other_history, set_state_aside};
@@ -97,7 +101,9 @@ impl Diagnosis {
         for kept in last_copy::unmerged(&place.data)?.iter().filter(|kept| kept.name.starts_with("state-")) {
             bases.extend(bases_in(place, &kept.dir, &kept.dir)?.into_iter().filter(is_ahead));
         }
-        if refusal.is_none() && (has_peers || !bases.iter().any(is_ahead)) {
+        // Nobody else replaces a single server's damaged log.
+        let is_damaged = || oplog::pieces(&log_dir, 0).is_ok_and(|(_, gaps)| !gaps.is_empty());
+        if refusal.is_none() && (has_peers || !bases.iter().any(is_ahead) && !is_damaged()) {
             return Ok(Self::Starts);
         }
         for base in &mut bases {
@@ -178,8 +184,16 @@ impl Rebase {
         quarantine_other_history(&place.data, &self.foreign)?;
         self.stage_snapshot(place)?;
         self.stage_log(place)?;
+        let is_contained = self.is_fork || self.kept > 0 || has_last_send(place)?;
         let quarantine = place.data.join("quarantine");
-        let old = quarantine.join(format!("replaced-{}", place.execution.now_ms()));
+        let now_ms = place.execution.now_ms();
+        let old = if is_contained {
+            quarantine.join(format!("replaced-{now_ms}"))
+        } else {
+            let reason =
+                "the replaced log has messages that the state lacks, as after a copy was put over this data directory";
+            last_copy::quarantine(&place.data, &format!("log-{now_ms}"), reason, &[])?
+        };
         link_files(&place.data.join("log"), &old.join("log"))?;
         if !self.is_fork {
             let (end, state) = (self.index() + self.kept, place.data.join("state"));
@@ -289,6 +303,28 @@ fn bases_in(place: &Place, dir: &Path, snapshots: &Path) -> io::Result<Vec<Base>
     };
     let snapshots = snapshot::list_snapshots(snapshots).map_err(io::Error::other)?;
     Ok(snapshots.into_iter().filter_map(of_snapshot).chain(open_state(place, dir)?.map(of_state)).collect())
+}
+
+/// Whether the staged state has the last message of the old log. No chain hash shows whether a state continues a shorter log.
+fn has_last_send(place: &Place) -> io::Result<bool> {
+    let mut last = None;
+    for met in oplog::survivors(&place.data.join("log"), 0).into_iter().flatten().map_while(Result::ok) {
+        if let Met::Record(entry) = met
+            && entry.kind == EntryKind::Command
+            && let Ok(Envelope { command: Some(Command::SendMessage(send)), .. }) = Envelope::read(&entry.payload)
+        {
+            last = Some((entry.id(), send));
+        }
+    }
+    let Some(((id, send), state)) = last.zip(open_state(place, &place.bootstrap())?) else { return Ok(true) };
+    let stream = ChannelId(send.channel);
+    for found in scan::by_id::<rows::Message>(&state, |seq| Key::Message(stream, seq)) {
+        if found.map_err(io::Error::other)?.1.client_id == send.client_id {
+            return Ok(true);
+        }
+    }
+    let floor = floor::channel_of(&state, stream).and_then(|channel| floor::of(&state, channel));
+    Ok(floor.map_err(io::Error::other)?.reaches(id))
 }
 
 /// Whether the log has every record from `first` to `last`, and is known to lack none after them.

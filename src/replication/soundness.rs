@@ -81,7 +81,10 @@ impl Group {
             (true, Role::Active) => {
                 "the other node should be active: when the pair is protected, run `holdfast switchover`; then this one is filled again by itself"
             }
-            (false, _) => "no other machine may have it: run `holdfast backup now --full` and check the disk",
+            (false, _) => {
+                "no other machine may have it: run `holdfast backup now --full` and check the disk. To end this alarm, then stop the \
+                 server, run `holdfast log mend`, and start it"
+            }
         };
         Some(format!("{found}. People miss nothing: the state of this node has all of it. But {help}"))
     }

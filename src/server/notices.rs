@@ -24,7 +24,7 @@ pub(super) fn notices(report: &StartReport, rejoined: Vec<String>, options: &Ser
         let text = format!(
             "the disk damaged the end of the log: the acknowledged records {} to {state_end} were missing at the last start; check the \
              disk. They come back if another node has them, so start it. If a quarantine or a backup has them, another alarm names the \
-             command that brings them back. Otherwise they are lost: tell the users, and restart the server to end this alarm",
+             command that brings them back. Otherwise they are lost. Either way, a restart then ends this alarm",
             log_end + 1
         );
         tell(FindingCode::RecordsLost, text);

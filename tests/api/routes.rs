@@ -644,7 +644,7 @@ fn insight() -> Vec<Route> {
 fn looked_after() -> Vec<Route> {
     use Who::{Admin, Auditor};
     let back = json!({
-        "target": "none", "backup": "x", "to_time_ms": 1, "key": "x", "organisation": "X", "signer": "x",
+        "target": "none", "backup": "x", "to_time_ms": 1, "key": "x", "organisation": "X", "signer": "x", "remove_standby": false,
         "history": "x", "purpose": "replacement",
     });
     let people = json!({

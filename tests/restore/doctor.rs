@@ -6,8 +6,9 @@ use crate::support::backup::back_up_on;
 use crate::support::damage::{flip, lose_end_later};
 use crate::support::files::{send_file, stored_at};
 use crate::support::people::log_in;
+use crate::support::raft::with_fixed_port;
 use crate::support::retention::NO_INDEX;
-use crate::support::{Command, Options, PASSWORD, Person, Server};
+use crate::support::{Command, Options, PASSWORD, Person, Server, until};
 
 /// A server with the message "first", which is in a full backup.
 struct Office {
@@ -32,7 +33,7 @@ pub(super) fn rot(segment: &Path, text: &str) {
 
 impl Office {
     async fn open() -> Self {
-        let (server, owner) = Server::start_set_up(Options::plain().config(NO_INDEX)).await;
+        let (server, owner) = Server::start_set_up(with_fixed_port(Options::plain().config(NO_INDEX))).await;
         let (channel, place) = (owner.channel("public", &[]).await, tempfile::tempdir().unwrap());
         owner.say(&channel, "first").await;
         std::fs::create_dir(place.path().join("backups")).unwrap();
@@ -68,6 +69,7 @@ impl Office {
             let doctor = self.server.command(&["doctor"]).run().await;
             let step = doctor.stdout.rsplit_once("Next step: ").unwrap_or_else(|| panic!("{doctor:?}")).1;
             assert!(done.len() < 8, "{done:?} {doctor:?}");
+            let step = step.replace("--from DIR", &format!("--from {}", self.place.path().join("backups").display()));
             let commands = Vec::from_iter(step.split('`').filter(|part| part.starts_with("holdfast ")));
             if step.starts_with("Start the server") {
                 self.server.restart().await;
@@ -78,12 +80,20 @@ impl Office {
                 doctor.expect(0);
                 break;
             }
-            for line in commands.into_iter().filter(|line| !line.contains("holdfast doctor")) {
+            for line in commands.into_iter().filter(|line| !line.contains("doctor") && !line.contains("log messages")) {
+                if line.contains("log mend") && self.server.runs() {
+                    self.server.stop().await;
+                }
                 // A preview is followed by the merge itself.
                 self.run(line.trim_end_matches(" --dry-run")).await;
                 done.push(
                     Vec::from_iter(line.split(' ').skip(1).take_while(|word| !word.starts_with('-')).take(2)).join(" "),
                 );
+            }
+            if step.contains("then move that directory out") {
+                std::fs::rename(self.path("quarantine"), self.place.path().join("quarantine")).unwrap();
+                until("the alarm ends", async || self.owner.finding("records_unmerged").await.is_none().then_some(()))
+                    .await;
             }
         }
         let api = self.server.api();
@@ -135,10 +145,11 @@ async fn a_damaged_log_whose_records_a_backup_has() {
     let mut office = Office::open().await;
     office.say(&["zqdamaged", "third"]).await;
     back_up_on(&office.owner.api, "disk", false).await;
+    office.say(&["after the backup"]).await;
     office.server.stop().await;
     office.rot("zqdamaged");
     std::fs::remove_dir_all(office.path("state")).unwrap();
-    office.assert_recovers(&["restore", "start"], &["first", "zqdamaged", "third"]).await;
+    office.assert_recovers(&["log mend", "start"], &["first", "zqdamaged", "third", "after the backup"]).await;
 }
 
 #[tokio::test]
@@ -149,6 +160,111 @@ async fn a_damaged_log_with_records_that_no_backup_has() {
     office.rot("zqdamaged");
     std::fs::remove_dir_all(office.path("state")).unwrap();
     office.assert_recovers(&["log mend", "start"], &["first", "third"]).await;
+}
+
+#[tokio::test]
+async fn a_gap_that_a_later_channel_depends_on() {
+    let mut office = Office::open().await;
+    let channel =
+        office.owner.api.post("/channels", serde_json::json!({"kind": "public", "name": "zqlost"})).await.expect(201);
+    office.owner.say(channel["channel"]["id"].as_str().unwrap(), "in the lost channel").await;
+    office.owner.invite("member", &[]).await;
+    office.say(&["second"]).await;
+    office.server.stop().await;
+    office.rot("zqlost");
+    std::fs::remove_dir_all(office.path("state")).unwrap();
+    office.assert_recovers(&["log mend", "start", "merge"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_trimmed_log_without_state_and_snapshots() {
+    let mut office = Office::open().await;
+    office.server.stop().await;
+    std::fs::remove_dir_all(office.path("log")).unwrap();
+    office.run("holdfast log mend").await;
+    office.server.restart().await;
+    back_up_on(&office.owner.api, "disk", true).await;
+    office.say(&["second"]).await;
+    office.server.stop().await;
+    ["state", "snapshots"].iter().for_each(|name| std::fs::remove_dir_all(office.path(name)).unwrap());
+    office.assert_recovers(&["log mend", "start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn a_damaged_log_whose_records_the_state_has() {
+    let mut office = Office::open().await;
+    office.say(&["zqdamaged", "third"]).await;
+    office.server.stop().await;
+    office.rot("zqdamaged");
+    office.assert_recovers(&["start", "backup now", "log mend", "start"], &["first", "zqdamaged", "third"]).await;
+}
+
+#[tokio::test]
+async fn a_lost_identity_or_segment_header() {
+    for name in ["node.toml", "log/00000000000000000001.seg"] {
+        let mut office = Office::open().await;
+        office.server.stop().await;
+        let mut bytes = std::fs::read(office.path(name)).unwrap();
+        let count = if name == "node.toml" { bytes.len() } else { 16 };
+        bytes[..count].fill(0);
+        std::fs::write(office.path(name), bytes).unwrap();
+        office.assert_recovers(&["log mend", "start"], &["first"]).await;
+    }
+}
+
+#[tokio::test]
+async fn a_shorter_log_of_another_history() {
+    let mut office = Office::open().await;
+    let (image, other) = (office.place.path().join("image"), office.place.path().join("other"));
+    for (texts, to) in [(&[][..], &image), (&["copied"], &other)] {
+        office.say(texts).await;
+        office.server.stop().await;
+        copy(office.server.data(), to);
+        copy(&image, office.server.data());
+        office.server.restart().await;
+    }
+    office.say(&["second", "third"]).await;
+    office.server.stop().await;
+    copy(&other.join("log"), &office.path("log"));
+    office.assert_recovers(&["log mend", "start", "merge"], &["first", "second", "third", "copied"]).await;
+}
+
+/// With small limits, it is verified in the background.
+#[tokio::test]
+async fn a_state_of_another_history_without_a_chain_hash() {
+    use holdfast::projection::{self, Applied, Projection};
+    for is_large in [false, true] {
+        let mut office = Office::open().await;
+        office.server.stop().await;
+        ["state", "snapshots"].iter().for_each(|name| std::fs::remove_dir_all(office.path(name)).unwrap());
+        let end = holdfast::oplog::read_last_position(&office.path("log")).unwrap();
+        let cluster = holdfast::oplog::cluster_of(&office.path("log")).unwrap().unwrap();
+        let options = projection::Options::new(office.server.data(), cluster, std::sync::Arc::new(|_| {}));
+        let state = Projection::open(&options).unwrap().projection;
+        state.commit(Applied { epoch: end.epoch, index: end.index }, &[]).unwrap();
+        state.close().unwrap();
+        if is_large {
+            office.server.change(|options| options.env.push(("HOLDFAST_TEST_SMALL_LIMITS".into(), "1".into())));
+            office.server.spawn();
+            assert_eq!(office.server.wait_exit(crate::support::wait::PATIENCE).await, Some(70));
+        }
+        office.assert_recovers(&["start", "merge"], &["first"]).await;
+    }
+}
+
+#[tokio::test]
+async fn a_server_that_does_not_answer_or_cannot_reach_its_files() {
+    let mut office = Office::open().await;
+    let failure = async |office: &Office| office.server.command(&["doctor"]).run().await.expect(1).stdout.clone();
+    std::fs::remove_file(office.path("run/admin.sock")).unwrap();
+    assert!(failure(&office).await.contains("Next step: Restart the server"));
+    office.server.stop().await;
+    std::fs::remove_dir_all(office.path("blobs")).unwrap();
+    std::os::unix::fs::symlink(office.place.path().join("disk"), office.path("blobs")).unwrap();
+    assert!(failure(&office).await.contains("Next step: Mount the disk"));
+    std::fs::create_dir(office.place.path().join("disk")).unwrap();
+    std::os::unix::fs::chown(office.path("node.toml"), Some(21_000), None).unwrap();
+    assert!(failure(&office).await.contains("is closed to the server's user 21000"));
 }
 
 #[tokio::test]

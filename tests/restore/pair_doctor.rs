@@ -89,11 +89,27 @@ async fn a_restore_that_fails_leaves_the_pair_as_it_was() {
     let file = send_file(&pair.owner, &pair.channel, "contract.txt", b"signed").await;
     back_up_on(&pair.owner.api, "disk", false).await;
     flip(&stored_at(place.path(), &file));
-    for line in ["holdfast pair restore", "holdfast pair restore --resume"] {
-        let failed = command(line, pair.nodes[0].data()).run().await;
-        assert!(failed.expect(1).stderr.contains("nothing was restored"), "{failed:?}");
-    }
+    let refusal = async |line: &str| command(line, pair.nodes[0].data()).run().await.expect(1).stderr.clone();
+    assert!(refusal("holdfast pair restore").await.contains("nothing was restored"));
+    assert!(refusal("holdfast pair restore --resume").await.contains("no restore of the pair is unfinished"));
     assert_eq!((pair.protected().await, pair.owner.history(&pair.channel).await.len()), (0, 3));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_is_refused_while_a_member_is_silent_or_the_level_is_held() {
+    let place = tempfile::tempdir().unwrap();
+    let mut pair = backed_up(PairOptions::default(), place.path()).await;
+    pair.witness.as_mut().unwrap().kill9();
+    pair.until_status(0, "without its witness", |status| status["automatic_failover"] == false).await;
+    let refused = command("holdfast pair restore", pair.nodes[0].data()).run().await;
+    assert!(refused.expect(1).stderr.contains("member 3 of the pair does not answer"), "{refused:?}");
+    pair.owner.say(&pair.channel, "the pair goes on").await;
+
+    let env = vec![("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), "6".to_owned())];
+    let held = Pair::start(PairOptions { env, ..PairOptions::alone() }).await;
+    assert!(
+        command("holdfast pair restore", held.nodes[0].data()).run().await.expect(1).stderr.contains("--level-held 0")
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -131,4 +147,21 @@ async fn a_standby_with_a_damaged_log_and_no_state() {
     pair.protected().await;
     pair.nodes[1].command(&["doctor"]).run().await.expect(0);
     pair.person(1, &pair.owner).until_texts(&pair.channel, &["first", "second"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_is_active_beside_the_restored_pair() {
+    let place = tempfile::tempdir().unwrap();
+    let mut pair = backed_up(PairOptions::alone(), place.path()).await;
+    let [restored, old] = [0, 1].map(|index| pair.nodes[index].data().to_owned());
+    pair.nodes[0].kill9();
+    pair.is_active(1).await;
+    super::restore(place.path(), &restored).argument("--force").run().await.expect(0);
+    pair.nodes[0].restart().await;
+    let invitation = follow("holdfast pair invite", &restored).await;
+    let commands = next_commands(&pair.nodes[1], "both accept messages").await;
+    pair.nodes[1].stop().await;
+    follow(&commands[1].replace("INVITATION", invitation["invitation"].as_str().unwrap()), &old).await;
+    pair.nodes[1].start_again().await;
+    assert_eq!(pair.protected().await, 0);
 }

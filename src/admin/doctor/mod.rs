@@ -1,6 +1,7 @@
 //! `holdfast doctor`: looks at what makes a server fail later, and says in one sentence what to do about each.
 //! Must never change anything but its own scratch files, which it removes again.
 
+mod access;
 mod stopped;
 
 use std::fs;
@@ -104,10 +105,10 @@ impl Report {
         });
     }
 
-    /// Whether the running server has this alarm.
-    #[must_use]
-    pub fn has_alarm(&self, code: &str) -> bool {
-        self.checks.iter().any(|check| check.name == ALARMS && check.found.split(", ").any(|found| found == code))
+    /// Adds that a process holds the data directory and does not answer, so that its alarms are unknown.
+    pub fn add_silence(&mut self, why: &str) {
+        let advice = "Restart the server (`systemctl restart holdfast`). If another command is using the data directory, wait for it.";
+        self.add(Check::fail(ALARMS, format!("the server does not answer: {why}"), advice));
     }
 
     /// The one thing to do now. A failure comes first, then starting a stopped server, then an alarm, then another warning.
@@ -193,6 +194,7 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         None => {
             let is_stopped = matches!(lockfile::holder(patient.data), Ok(None));
             let report = examine(&options).with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
+            let report = report.with(Vec::from_iter(access::check(patient.data)));
             report.with(if is_stopped { stopped::checks(patient.data) } else { Vec::new() })
         }
     };
@@ -301,6 +303,13 @@ fn check_data_dir(data: &Path) -> Check {
             format!("Make it with: holdfast init --data {shown}"),
         );
     }
+    if holdfast_replication::has_lost_identity(data) {
+        let advice = format!(
+            "Run `holdfast log mend --data {}`: it writes the file again.",
+            stopped::path_word(&data.to_string_lossy())
+        );
+        return Check::fail(NAME, format!("{shown} has a log, but its node.toml is missing or empty"), advice);
+    }
     match read_identity(data) {
         Ok(identity) => Check::ok(NAME, format!("{shown}, node {} of cluster {}", identity.node, identity.cluster_id)),
         Err(DataDirError::Io { source, .. }) if source.kind() == io::ErrorKind::NotFound => Check::fail(
@@ -308,7 +317,7 @@ fn check_data_dir(data: &Path) -> Check {
             format!("{shown} has no node.toml"),
             format!("Make one with: holdfast init --data {shown}"),
         ),
-        Err(error) => Check::fail(NAME, error.to_string(), "Nothing was changed."),
+        Err(error) => Check::fail(NAME, "node.toml cannot be used", crate::overview::sentence(&error.to_string())),
     }
 }
 
@@ -563,11 +572,13 @@ fn check_certificate(data: &Path, now_ms: u64, people_host: Option<&str>) -> Che
 
 fn check_ca(data: &Path, now_ms: u64) -> Check {
     const NAME: &str = "ca_certificate";
+    const CA_REPAIR: &str = "Copy tls/ back from the other node or a copy. Or move it away: the server then creates a new CA, which every \
+                             device must trust again.";
     let dir = data.join("tls");
     let info = match holdfast_base::tls::read_ca(&dir) {
         Ok(Some(info)) => info,
         Ok(None) => return Check::ok(NAME, "none yet: it is created at the first start"),
-        Err(error) => return Check::fail(NAME, error.to_string(), "The server does not start until this is repaired."),
+        Err(error) => return Check::fail(NAME, error.to_string(), CA_REPAIR),
     };
     let found = format!("{}, valid until {}", info.subject, info.not_after);
     if holdfast_base::tls::read_served(&dir).is_ok_and(|served| served.is_some_and(|served| !served.own_ca)) {

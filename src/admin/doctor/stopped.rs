@@ -16,7 +16,7 @@ use holdfast_core::keys::Key;
 use holdfast_core::rows::{BackupPlace, BackupTarget, Backups};
 use holdfast_core::view::ViewExt as _;
 use holdfast_store::oplog::{self, VerifyReport};
-use holdfast_store::projection::{Applied, Options, Projection, snapshot};
+use holdfast_store::projection::{Options, Projection, snapshot};
 
 use crate::limits::{DOCTOR_STATE_BYTES_MAX, DOCTOR_STATE_ROOM_FACTOR};
 use crate::overview::shell_word;
@@ -137,25 +137,30 @@ impl Repair<'_> {
         if log.segments == 0 && applied > 0 {
             return Check::fail(NAME, "the log is missing", mend);
         }
+        if log.segments == 0 && self.data.join("pair/watermark").exists() && !self.has_other_node {
+            return Check::fail(NAME, "the log, the state and the snapshots are missing", self.restore_by_hand());
+        }
         if first > applied + 1 {
             let found = format!("the log begins at record {first}, and no state or snapshot has the records before it");
-            return Check::fail(NAME, found, self.restore(None).unwrap_or_else(|| self.restore_by_hand()));
+            return Check::fail(NAME, found, self.refill(first - 1).unwrap_or_else(|| self.mend_by_hand()));
         }
         if let Some(found) = damage {
-            let (pieces, gaps) = oplog::pieces(&self.data.join("log"), applied + 1).unwrap_or_default();
-            if gaps.iter().all(|gap| gap.records() == 0) {
+            let (_, gaps) = oplog::pieces(&self.data.join("log"), applied + 1).unwrap_or_default();
+            let Some(lost) = gaps.iter().find(|gap| gap.records() > 0) else {
+                // A start does not get past a damaged header.
+                if log.findings.iter().any(|finding| finding.offset == 0) && !self.has_other_node {
+                    return Check::fail(NAME, found, mend);
+                }
                 let advice = "The state has those records. Start the server, run `holdfast backup now --full`, and check the disk.";
                 return Check::warn(NAME, found, advice);
-            }
-            let end = pieces.last().map(|piece| Applied::from(piece.end)).unwrap_or_default();
-            let index = gaps.iter().map(|gap| gap.last).fold(end.index, u64::max);
+            };
             let mend = || {
                 format!(
-                    "No known backup has all of its records. Run `holdfast log mend {}`: it discards only the unreadable ones.",
+                    "No known backup has its records. If one has, add --from DIR. Run `holdfast log mend {}`: it shows what is lost, and asks.",
                     self.data_flag()
                 )
             };
-            return Check::fail(NAME, found, self.restore(Some(Applied { index, ..end })).unwrap_or_else(mend));
+            return Check::fail(NAME, found, self.refill(lost.last).unwrap_or_else(mend));
         }
         match last
             .filter(|last| *last < applied)
@@ -171,8 +176,8 @@ impl Repair<'_> {
         format!("--data {}", path_word(&self.data.to_string_lossy()))
     }
 
-    /// Where the data comes from instead: another node, or the furthest backup if it reaches `end`.
-    fn restore(&self, end: Option<Applied>) -> Option<String> {
+    /// Where the data comes from instead: another node, or the furthest backup if it has the record `needed`.
+    fn refill(&self, needed: u64) -> Option<String> {
         if self.has_other_node && !holdfast_replication::is_cluster_node(self.data) {
             return Some(format!(
                 "The other node has these records. Run `holdfast pair leave` and `holdfast pair invite` there, then `holdfast pair join \
@@ -187,7 +192,7 @@ impl Repair<'_> {
         }
         let all = self.backups.iter().flat_map(|(target, all)| all.iter().flatten().map(move |one| (target, one)));
         let (target, backup) = all.max_by_key(|(_, one)| (one.until.epoch, one.until.index))?;
-        if end.is_some_and(|end| backup.until.index < end.index || backup.until.epoch < end.epoch) {
+        if backup.until.index < needed {
             return None;
         }
         let from = match &target.place {
@@ -196,10 +201,17 @@ impl Repair<'_> {
         };
         let (key, name) = (if backup.is_encrypted() { " --key KEY_FILE" } else { "" }, backup.name());
         Some(format!(
-            "Restore from {}; the present data is moved aside: `holdfast restore {from} --backup {name}{key} --force --replace-original {}`.",
+            "Take the missing records from {}, and keep all later ones: `holdfast log mend {from} --backup {name}{key} {}`.",
             target.name,
             self.data_flag()
         ))
+    }
+
+    fn mend_by_hand(&self) -> String {
+        format!(
+            "Take the missing records from a backup, and keep all later ones: `holdfast log mend --from DIR {}`.",
+            self.data_flag()
+        )
     }
 
     fn restore_by_hand(&self) -> String {
@@ -208,6 +220,6 @@ impl Repair<'_> {
 }
 
 /// A path as a shell needs it.
-fn path_word(path: &str) -> String {
+pub(super) fn path_word(path: &str) -> String {
     Vec::from_iter(path.split('/').map(shell_word)).join("/")
 }

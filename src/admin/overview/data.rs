@@ -34,8 +34,9 @@ pub(super) fn findings(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
 
 fn of_unmerged(kept: &Unmerged) -> Finding {
     let dir = kept.dir.display().to_string();
-    let how = if kept.dir.join("state").is_dir() { " with `holdfast log messages`" } else { "" };
     let name = kept.dir.file_name().unwrap_or_default().to_string_lossy();
+    let how =
+        if kept.dir.join("state").is_dir() { format!(" with `holdfast log messages {name}`") } else { String::new() };
     let text = format!(
         "Data was quarantined in {dir} and not merged. {} Check it{how}, bring its messages back with \
          `holdfast merge --quarantine {name}`, then move that directory out of the data directory. Until then this node purges no deleted files.",

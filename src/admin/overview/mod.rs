@@ -24,6 +24,7 @@ use utoipa::ToSchema;
 
 pub(crate) use data::restore_tasks;
 pub(crate) use facts::unnamed_hosts;
+pub(crate) use finding::sentence;
 pub(crate) use finding::{Finding, FindingLevel};
 pub use finding::{FindingCode, StartNotice};
 pub use sites::shell_word;

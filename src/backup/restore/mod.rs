@@ -10,6 +10,7 @@ mod estimate;
 pub mod fetch;
 pub(crate) mod file;
 pub mod first_run;
+mod for_repair;
 pub mod in_use;
 pub mod live;
 pub mod loss;
@@ -45,6 +46,7 @@ pub use error::RestoreError;
 pub use estimate::RestoreEstimate;
 pub(crate) use fetch::Tell;
 pub use fetch::{Progress, Stage};
+pub use for_repair::fetch_snapshot;
 pub(crate) use open::Counts;
 pub(crate) use plan::Plan;
 pub use plan::{Catalogue, Moment};
@@ -213,6 +215,14 @@ fn try_keys(source: &Source<'_>, plan: &Plan) -> Result<(), RestoreError> {
     match encrypted.min_by_key(|part| part.size) {
         Some(part) => source.fetch(&part.into(), false, &mut std::io::sink()).map(|_| ()),
         None => Ok(()),
+    }
+}
+
+impl Checked {
+    /// For whoever needs only the log and the state.
+    fn leave_out_files(&mut self, source: &Source<'_>) {
+        self.bytes = self.bytes.saturating_sub(std::mem::take(&mut self.blobs).iter().map(|blob| blob.size).sum());
+        source.set_total(self.bytes);
     }
 }
 

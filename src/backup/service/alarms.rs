@@ -130,7 +130,8 @@ fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind, is_
         target: Some(target.to_owned()),
         text: format!(
             "backup {backup} on {target} {what}, so history {history} is pinned.{holds} To see its messages and bring them back: `holdfast merge \
-             --target {target} --backup {backup} --dry-run`. To let retention remove it: `holdfast backup accept-loss {target} --history \
+             --target {target} --backup {backup} --dry-run`. This alarm stays after a merge. Then, or if nothing is needed, let \
+             retention remove the backup: `holdfast backup accept-loss {target} --history \
              {history} --records {records}`"
         ),
         action: match kind {

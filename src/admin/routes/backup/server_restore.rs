@@ -118,15 +118,27 @@ fn options(app: &AdminState, asked: Asked, patience: Patience) -> Result<Restore
 fn may_go_on(app: &App, removes_standby: bool) -> MayGoOn {
     let (group, is_pair) = (app.group.clone(), !app.node.is_clustered());
     Arc::new(move || match group.settings().others(group.member()) {
+        (None, _) => Ok(()),
         (Some(_), _) if !(removes_standby && is_pair) => Err(RestoreError::InPair),
-        _ => Ok(()),
+        // A silent standby may have taken over, and without its witness this node could not go on alone.
+        (Some(standby), witness) => match witness.into_iter().chain([standby]).find(|member| !group.reaches(*member)) {
+            None => Ok(()),
+            Some(silent) => Err(RestoreError::Refused {
+                code: "pair_refused",
+                text: format!(
+                    "member {silent} of the pair does not answer: start it, or switch it off for good and run `holdfast pair leave {silent}`"
+                ),
+            }),
+        },
     })
 }
 
 /// The last step of a restore in a pair. A standby that is in sync learns of its removal before this returns, and so never takes over.
 fn remove_standby(app: &App, actor: Actor) -> MayGoOn {
     let (group, runtime) = (app.group.clone(), tokio::runtime::Handle::current());
+    let may_go_on = may_go_on(app, true);
     Arc::new(move || {
+        may_go_on()?;
         let removed = group.other_data().map(|_| runtime.block_on(Box::pin(group.remove(None, actor.clone()))));
         removed.transpose().map(drop).map_err(|error| RestoreError::Refused { code: error.code, text: error.text })
     })

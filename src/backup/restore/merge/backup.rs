@@ -22,9 +22,7 @@ pub(super) fn merge(job: &mut Job<'_>, backup: &BackupSource, scratch: &Path) ->
     if checked.plan.base().cluster != data_encoding::HEXLOWER.encode(&job.options.cluster) {
         return Err(other_installation());
     }
-    let unread: u64 = std::mem::take(&mut checked.blobs).iter().map(|blob| blob.size).sum();
-    checked.bytes = checked.bytes.saturating_sub(unread);
-    source.set_total(checked.bytes);
+    checked.leave_out_files(&source);
     check_room(scratch, checked.unpacked_bytes())?;
     let opened = build_and_open(&source, &checked, scratch)?;
     let later = later_removals(job, backup, (&checked.plan, opened.node.projection()))?;

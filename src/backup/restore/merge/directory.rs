@@ -73,7 +73,8 @@ impl Parts {
     fn of(dir: &Path) -> Self {
         let mut parts = Self::default();
         parts.add(dir);
-        subdirectories(&dir.join("quarantine")).iter().for_each(|kept| parts.add(kept));
+        let quarantine = if dir.ends_with("quarantine") { dir.to_owned() } else { dir.join("quarantine") };
+        subdirectories(&quarantine).iter().for_each(|kept| parts.add(kept));
         parts
     }
 }

@@ -134,7 +134,7 @@ impl Replay {
         let envelope = Envelope::read(&entry.payload).ok().filter(|_| entry.kind == EntryKind::Command);
         let Some(Envelope { actor, command: Some(command) }) = envelope else { return Ok(()) };
         let Some(usable) = self.usable(entry, (actor.unwrap_or_default().user, &command))? else { return Ok(()) };
-        let applied = self.machine.apply(&usable, &self.state).map_err(not_applied)?;
+        let mut applied = self.machine.apply(&usable, &self.state).map_err(not_applied)?;
         let is_send = matches!(command, Command::SendMessage(_) | Command::SendAndCopy(_) | Command::SendTranscript(_));
         self.unplaced += u64::from(applied.outcome.is_err() && (is_send || is_history(&command)));
         if let Some(written) = &mut self.written {
@@ -144,6 +144,10 @@ impl Replay {
             if let (Key::Message(stream, _), Some(Value::Message(row))) = (write.key, &write.after) {
                 self.sent.entry(command.facts().channel.unwrap_or(stream)).or_default().push((row.sender, row.id));
             }
+        }
+        // A rule takes a row under its record's index to be new, but this state may have used the index.
+        for write in applied.writes.iter_mut().filter(|write| write.before.is_none()) {
+            write.before = self.state.get(&write.key)?;
         }
         Ok(self.state.commit(Applied { index: before.index + 1, ..before }, &applied.writes)?)
     }
