@@ -14,7 +14,7 @@ use super::cluster::node_number;
 use super::output::table;
 use super::{CliError, Output, as_owner, now_ms};
 
-const INVITATIONS_PATH: &str = "/api/v1/admin/cluster/invitations";
+pub(super) const INVITATIONS_PATH: &str = "/api/v1/admin/cluster/invitations";
 
 #[derive(Clone, Debug, Subcommand)]
 pub(super) enum MembersCommand {

@@ -32,6 +32,7 @@ const RESTORE_PATH: &str = "/api/v1/admin/restore/server";
 const PAIR_PATH: &str = "/api/v1/admin/pair";
 const START_AGAIN: &str =
     "The restore of the pair was interrupted before it changed any data: run `holdfast pair restore` again.";
+const INVITE_PATH: &str = "/api/v1/admin/pair/invitations";
 const LOOK: Duration = Duration::from_millis(RESTORE_LOOK_MS);
 const RESUME: &str = "Finish the restore of the pair: run `holdfast pair restore --resume`.";
 
@@ -176,7 +177,7 @@ pub(super) fn next_step(client: &AdminClient, data: &Path) -> Option<&'static st
     let lacks_members = !plan.missing(&pair).is_empty();
     match plan.is_unrestored(&pair) {
         true => lacks_members.then_some(START_AGAIN),
-        false => (lacks_members || plan.settings.is_some() && pair.settings.is_some()).then_some(RESUME),
+        false => (lacks_members || plan.settings.is_some()).then_some(RESUME),
     }
 }
 
@@ -209,6 +210,7 @@ pub(super) fn run(global: &Global, args: &PairRestoreArgs, output: &Output) -> R
     }
     match invited.first() {
         Some(first) => text += &format!("Check that it shows this fingerprint:\n\n  {}\n", first.ca_fingerprint),
+        None if plan.others.is_empty() => text += "This node runs alone. `holdfast pair invite` adds a standby.\n",
         None => text += "All members have joined again.\n",
     }
     output.show(&json!({ "report": report, "commands": commands }), &text)?;
@@ -333,7 +335,7 @@ fn invite(client: &AdminClient, plan: &Plan) -> Result<Vec<Invited>, CliError> {
             true => ("witness", "witness --join"),
             false => ("standby", "pair join --set-data-aside"),
         };
-        let made: Made = call(client, Method::POST, "/admin/v1/pair/invitations", Some(&json!({ "kind": kind })))?;
+        let made: Made = call(client, Method::POST, INVITE_PATH, Some(&json!({ "kind": kind })))?;
         Ok(Invited {
             name: format!("the {kind} {}", member.name),
             command: format!("holdfast {join} {} --name {}", made.invitation, shell_word(&member.name)),
@@ -347,7 +349,10 @@ fn invite(client: &AdminClient, plan: &Plan) -> Result<Vec<Invited>, CliError> {
 /// A refused address must not keep the others from joining.
 fn apply_settings(client: &AdminClient, settings: Settings) -> Result<(), CliError> {
     if PairView::read(client)?.settings.is_none() {
-        return Ok(());
+        // The first invitation creates the settings.
+        let made = client.request_blocking(Method::POST, INVITE_PATH, Some(&json!({ "kind": "standby" })))?;
+        let id = made["id"].as_str().unwrap_or_default();
+        client.request_blocking(Method::DELETE, &format!("{}/{id}", super::members::INVITATIONS_PATH), None)?;
     }
     let mut body = Value::Object(settings.timings);
     (body["auto_promote"], body["reference"], body["level_held"]) =

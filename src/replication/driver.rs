@@ -307,9 +307,15 @@ impl Driver {
         let last = if active { own } else { self.context.lag.latest().last };
         self.context.lag.sample(self.context.now_ms(), last);
         self.links.connect(&settings);
-        let is_unwitnessed = matches!(settings.others(self.context.member), (Some(_), None));
-        if is_unwitnessed && !active && !self.node.is_inline() {
-            self.outages.note_network(self.now_ms(), holdfast_virtual_ip::has_network);
+        if let (Some(peer), None) = settings.others(self.context.member)
+            && !active
+            && !self.node.is_inline()
+        {
+            let addresses = settings.member(peer).into_iter().flat_map(|member| &member.addresses);
+            let ips = addresses
+                .filter_map(|address| address.parse::<std::net::SocketAddr>().ok())
+                .map(|address| address.ip());
+            self.outages.note_network(self.now_ms(), || holdfast_virtual_ip::Connection::to(&Vec::from_iter(ips)));
         }
         if self.settings_version == Some(settings.version()) {
             return Ok(());

@@ -1,7 +1,7 @@
 //! Programs that run when the role changes: the way to move a virtual address. Must never hold the protocol up: they run
 //! beside it, one at a time, and the latest role wins.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::process::Stdio;
 use std::time::Duration;
@@ -33,8 +33,8 @@ pub(crate) struct HookState {
     /// The role, and the result of its hook; `None` until the first run for that role has ended.
     latest: Mutex<Option<(Role, Result<(), String>)>>,
     repeat: Notify,
-    /// The addresses that have appeared on this machine while `on_active` ran, each with whether it was in a network of the machine's own.
-    pub(crate) added: Mutex<BTreeMap<IpAddr, bool>>,
+    /// The addresses that have appeared in one of this machine's networks while `on_active` ran.
+    pub(crate) added: Mutex<BTreeSet<IpAddr>>,
     /// The addresses that the machine has had without that hook.
     own: Mutex<BTreeSet<IpAddr>>,
 }
@@ -49,17 +49,17 @@ impl HookState {
         self.latest.lock().clone()?.1.err()
     }
 
-    /// Finds what `on_active` has added to the addresses `before` it.
-    fn note_added(&self, before: Vec<IpAddr>) {
-        let is_chosen = |ip: &IpAddr| !ip.is_loopback() && !matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local());
-        // Otherwise the network is just coming up.
-        let had_network = before.iter().any(is_chosen);
-        let mut own = self.own.lock();
-        own.extend(before);
-        let now = local_addresses().unwrap_or_default();
-        for ip in now.into_iter().filter(|ip| had_network && is_chosen(ip) && !own.contains(ip)) {
+    /// Called while no hook runs, before `on_active` or after `on_standby`.
+    fn note_own(&self) {
+        self.own.lock().extend(local_addresses().unwrap_or_default());
+    }
+
+    /// Called after `on_active`.
+    fn note_added(&self) {
+        let (own, now) = (self.own.lock(), local_addresses().unwrap_or_default());
+        for ip in now.into_iter().filter(|ip| !own.contains(ip) && is_in_own_network(*ip)) {
             set_virtual(ip, true);
-            self.added.lock().entry(ip).or_insert_with(|| is_in_own_network(ip));
+            self.added.lock().insert(ip);
         }
     }
 
@@ -82,13 +82,17 @@ impl Hooks {
         loop {
             let role = *roles.borrow_and_update();
             let program = if role == Role::Active { &self.on_active } else { &self.on_standby };
-            let before = (role == Role::Active && program.is_some()).then(local_addresses);
+            if role == Role::Active && program.is_some() {
+                state.note_own();
+            }
             let result = match program {
                 Some(line) => self.call(line, role, epoch()).await,
                 None => Ok(()),
             };
-            if let Some(Ok(before)) = before {
-                state.note_added(before);
+            match (&self.on_active, role, &result) {
+                (Some(_), Role::Active, _) => state.note_added(),
+                (Some(_), _, Ok(())) => state.note_own(),
+                _ => {}
             }
             let has_failed = result.is_err();
             *state.latest.lock() = Some((role, result));

@@ -2,6 +2,7 @@
 //! heartbeats had a gap. Messages that arrive right after such an outage have waited in a socket, and prove nothing.
 
 use holdfast_core::failover::Settings;
+use holdfast_virtual_ip::Connection;
 
 use crate::limits::PAUSE_MS_MIN;
 
@@ -14,7 +15,8 @@ pub(super) struct Outages {
     short_ms: Option<u64>,
     /// The same for one that rules a takeover out.
     long_ms: Option<u64>,
-    had_network: bool,
+    /// The best that the machine has had.
+    connection: Connection,
 }
 
 impl Outages {
@@ -36,15 +38,18 @@ impl Outages {
         self.long_ms = (gap_ms > settings.promote_after_ms).then_some(now_ms).or(self.long_ms);
     }
 
-    /// Asks `has_network` while the peer is silent, and until the machine has had one.
-    pub(super) fn note_network(&mut self, now_ms: u64, has_network: impl FnOnce() -> bool) {
-        if self.had_network && self.heard_ms.is_some_and(|heard_ms| now_ms - heard_ms <= PAUSE_MS_MIN) {
+    /// Reads the connection while the peer is silent, and until the machine has had one.
+    pub(super) fn note_network(&mut self, now_ms: u64, read: impl FnOnce() -> Option<Connection>) {
+        if self.connection > Connection::None && self.heard_ms.is_some_and(|heard_ms| now_ms - heard_ms <= PAUSE_MS_MIN)
+        {
             return;
         }
-        if has_network() {
-            self.had_network = true;
-        } else if self.had_network {
-            self.long_ms = Some(now_ms);
+        match read() {
+            Some(now) if now >= self.connection => self.connection = now,
+            Some(Connection::None) => self.long_ms = Some(now_ms),
+            // A direct cable also loses its carrier when the other machine fails.
+            Some(_) => self.short_ms = Some(now_ms),
+            None => {}
         }
     }
 
@@ -68,7 +73,7 @@ mod tests {
     use super::*;
     use crate::PairSettings;
 
-    /// One letter for each 250 ms: `h` a heartbeat, `s` silence, `c` silence without a cable, `p` a pause.
+    /// One letter for each 250 ms: `h` a heartbeat, `s` silence, `c` silence without a cable, `o` with only another network, `p` a pause.
     fn after(story: &str) -> (bool, bool) {
         let (mut outages, settings) = (Outages::default(), || PairSettings::default().protocol());
         for (now_ms, what) in (0..).step_by(250).zip(story.chars()).filter(|(_, what)| *what != 'p') {
@@ -76,7 +81,13 @@ mod tests {
             if what == 'h' {
                 outages.note_message(now_ms, settings);
             }
-            outages.note_network(now_ms, || what != 'c');
+            outages.note_network(now_ms, || {
+                Some(match what {
+                    'c' => Connection::None,
+                    'o' => Connection::Other,
+                    _ => Connection::Peer,
+                })
+            });
         }
         (outages.forbid_takeover(), outages.leave_doubt())
     }
@@ -90,6 +101,7 @@ mod tests {
         assert_eq!(after(&format!("hhh{long}ssssh{silence}")), (true, true));
         assert_eq!(after(&format!("hhh{silence}h{silence}")), (true, true));
         assert_eq!(after(&format!("hhhcccc{silence}")), (true, false));
+        assert_eq!(after(&format!("hhhoooo{silence}")), (false, true));
         assert_eq!(after(&format!("hhhcccc{long}hhhh{silence}")), (false, false));
     }
 }

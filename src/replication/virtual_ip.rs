@@ -175,12 +175,12 @@ async fn keep_addresses(
         let states =
             keepers.iter().zip(outcomes).map(|(keeper, outcome)| state_of(own, keeper.target(), wanted, outcome));
         let addresses: Vec<VirtualIpState> = states.collect();
-        hooks.added.lock().retain(|ip, _| keepers.iter().all(|keeper| keeper.target().ip != *ip));
+        hooks.added.lock().retain(|ip| keepers.iter().all(|keeper| keeper.target().ip != *ip));
         let watched = if has_hook_run { watch_added(hooks, role) } else { Vec::new() };
         // A hook may have rights that the server lacks.
         let is_wrong = addresses.iter().any(needs_hook) || watched.iter().any(|state| state.wanted != state.holds);
         // Added before the machine's own address is back, the hook's would become the primary one.
-        let has_own = || hooks.added.lock().iter().all(|(ip, needs_own)| !needs_own || is_in_own_network(*ip));
+        let has_own = || hooks.added.lock().iter().all(|ip| is_in_own_network(*ip));
         if has_hook_run && !is_cut_off && is_wrong && has_own() {
             hooks.repeat();
         }
@@ -203,7 +203,7 @@ fn watch_added(hooks: &HookState, role: Role) -> Vec<VirtualIpState> {
         ),
         ..VirtualIpState::default()
     };
-    added.into_keys().map(state).collect()
+    added.into_iter().map(state).collect()
 }
 
 fn follow_targets(keepers: &mut Vec<Keeper>, targets: &[Target]) {

@@ -42,15 +42,37 @@ pub fn local_addresses() -> io::Result<Vec<IpAddr>> {
 /// Whether this machine has another address in the network of `ip`.
 #[must_use]
 pub fn is_in_own_network(ip: IpAddr) -> bool {
-    Interfaces::read().is_ok_and(|now| now.addresses.iter().any(|own| own.ip != ip && own.covers(ip)))
+    is_assigned(ip)
+        && Interfaces::read().is_ok_and(|now| now.addresses.iter().any(|own| own.ip != ip && own.covers(ip)))
 }
 
-/// Whether any interface but the loopback has an address and a carrier; true if that cannot be read.
-#[must_use]
-pub fn has_network() -> bool {
-    let Ok(now) = Interfaces::read() else { return true };
-    let mut addresses = now.addresses.iter().filter(|own| !own.ip.is_loopback());
-    addresses.any(|own| now.named(&own.interface).is_some_and(|interface| interface.has_carrier))
+/// What this machine is connected to.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Connection {
+    /// No interface but the loopback has an address and a carrier.
+    #[default]
+    None,
+    /// Some network, but not that of a peer.
+    Other,
+    /// The network of a peer.
+    Peer,
+}
+
+impl Connection {
+    /// As it is now; `None` if the system does not say.
+    #[must_use]
+    pub fn to(peers: &[IpAddr]) -> Option<Self> {
+        let now = Interfaces::read().ok()?;
+        let is_connected =
+            |own: &&Address| is_assigned(own.ip) && now.named(&own.interface).is_some_and(|it| it.has_carrier);
+        let kind = |own: &Address| if peers.iter().any(|peer| own.covers(*peer)) { Self::Peer } else { Self::Other };
+        Some(now.addresses.iter().filter(is_connected).map(kind).max().unwrap_or_default())
+    }
+}
+
+/// Whether somebody has chosen this address for an interface: every interface has a link-local one.
+const fn is_assigned(ip: IpAddr) -> bool {
+    !ip.is_loopback() && !matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local())
 }
 
 /// A network interface.

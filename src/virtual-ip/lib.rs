@@ -14,6 +14,6 @@ mod neighbours;
 mod netlink;
 mod target;
 
-pub use interfaces::{has_network, is_in_own_network, local_addresses};
+pub use interfaces::{Connection, is_in_own_network, local_addresses};
 pub use keeper::{Keeper, Outcome, Problem};
 pub use target::Target;

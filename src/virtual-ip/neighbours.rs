@@ -9,7 +9,7 @@ use nix::sys::socket::{LinkAddr, MsgFlags, sendto};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, eth, ipproto};
 use socket2::Socket;
 
-use crate::interfaces::Interface;
+use crate::interfaces::{Interface, Interfaces};
 use crate::limits::{PROBE_MS, PROBES};
 
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
@@ -54,6 +54,8 @@ impl Announcer {
 /// The Ethernet address of another machine that answers for `ip`. Blocks for less than a second.
 pub(crate) fn find_owner(interface: &Interface, ip: Ipv4Addr) -> io::Result<Option<String>> {
     let Some((link, mac)) = ethernet(interface) else { return Ok(None) };
+    // Linux answers for an address on every interface.
+    let own = Vec::from_iter(Interfaces::read()?.all.iter().filter_map(ethernet).map(|(_, mac)| mac));
     let socket =
         rustix::net::socket_with(AddressFamily::PACKET, SocketType::RAW, SocketFlags::CLOEXEC, Some(eth::ARP))?;
     let (mut socket, patience) = (Socket::from(socket), Duration::from_millis(PROBE_MS));
@@ -63,7 +65,7 @@ pub(crate) fn find_owner(interface: &Interface, ip: Ipv4Addr) -> io::Result<Opti
         let (sent, mut frame) = (Instant::now(), [0; ARP_FRAME_BYTES]);
         while sent.elapsed() < patience && io::Read::read(&mut socket, &mut frame).is_ok() {
             let (sender_mac, sender_ip) = (&frame[22..28], &frame[28..32]);
-            if sender_ip == ip.octets() && sender_mac != mac {
+            if sender_ip == ip.octets() && own.iter().all(|mac| mac != sender_mac) {
                 return Ok(Some(sender_mac.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().join(":")));
             }
         }

@@ -165,3 +165,14 @@ async fn a_node_that_is_active_beside_the_restored_pair() {
     pair.nodes[1].start_again().await;
     assert_eq!(pair.protected().await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_whose_standby_was_removed_keeps_the_settings_through_a_restore() {
+    let place = tempfile::tempdir().unwrap();
+    let pair = backed_up(PairOptions::alone(), place.path()).await;
+    let data = pair.nodes[0].data();
+    pair.nodes[0].command(&["pair", "set", "--auto-promote", "false"]).run().await.expect(0);
+    follow("holdfast pair leave", data).await;
+    assert_eq!(follow("holdfast pair restore", data).await["commands"], json!([]));
+    assert_eq!(admin_get(data, "/api/v1/admin/pair").await.unwrap()["settings"]["auto_promote"], false);
+}

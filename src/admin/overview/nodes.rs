@@ -66,7 +66,7 @@ fn of_pair(group: &Group) -> Vec<Finding> {
     if group.is_active_beside_strangers() {
         let text = "This machine is active, and a server of another pair answers at the other node's address. If that one was restored, both \
                     accept messages: stop this server, run `holdfast pair invite` there and `holdfast pair join --set-data-aside INVITATION` \
-                    here. If the address has only been reused, run `holdfast pair leave` here.";
+                    here. If that machine was reinstalled or is another one, run `holdfast pair leave` here.";
         found.push(Finding::new(FindingCode::PairMadeAnew, text));
     }
     let cloned: Vec<String> = group.cloned_nodes().into_iter().map(name).collect();
