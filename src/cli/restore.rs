@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use clap::Args;
-use holdfast_admin::update::service_data;
+use holdfast_admin::update::{SERVICE_HOME, service_data};
 use holdfast_backup::crypt::{Identity, read_identities};
 use holdfast_backup::manifest::{BackupKind, Manifest};
 use holdfast_backup::repository::Repository;
@@ -27,9 +27,6 @@ use super::repository::{Place, TARGET_FILE_HELP, text_of};
 use super::restore_purpose::{Answers, check_rehearsal, split_warning};
 use super::{CliError, Global, Output};
 use crate::limits;
-
-/// Belongs to the service's user, also when the data directory is missing.
-const SERVICE_HOME: &str = "/var/lib/holdfast";
 
 /// Where the backups are, and what reads them.
 #[derive(Clone, Debug, Args)]

@@ -55,6 +55,12 @@ impl Checkup {
             }
         };
         checks.push(check_certificates(&pki, now_seconds()));
+        if pki.membership().kind == PairMemberKind::Data
+            && let Err(error) = super::durable::DurableFile::at(&dir).and_then(|file| file.load())
+        {
+            let advice = "Remove this node on the other one, and join it again, as under \"A machine is replaced\" in the manual.";
+            checks.push(Check::fail("pair_files", error.to_string(), advice));
+        }
         let settings = match SettingsCache::open(&dir) {
             Ok(settings) => settings.latest(),
             Err(error) => {

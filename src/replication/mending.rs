@@ -1,7 +1,7 @@
 //! For a node that does not start any more, because its log is damaged where its state needs it: what cannot be read is given up, all
 //! that stands behind it is kept and proposed again. Must never happen without a person's word. Here it is only ordered: the next start does it.
 
-use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::datadir::{DataDir, DataDirError, read_identity};
 use holdfast_base::ops::durable_file::create_private_dir;
 use holdfast_base::ops::lockfile::DataLock;
 use holdfast_core::failover::Epoch;
@@ -19,12 +19,12 @@ pub fn has_other_node(data: &std::path::Path, node: u16) -> bool {
     pair.is_dir() && SettingsCache::open(&pair).is_ok_and(|cache| cache.latest().others(node).0.is_some())
 }
 
-/// Whether `node.toml` is missing or empty beside a log.
+/// Whether `node.toml` is missing or damaged beside a log.
 #[must_use]
 pub fn has_lost_identity(data: &std::path::Path) -> bool {
-    let is_empty = |text: String| text.trim_matches(|c: char| c.is_whitespace() || c == '\0').is_empty();
-    let text = std::fs::read_to_string(data.join("node.toml"));
-    text.map_or_else(|error| error.kind() == std::io::ErrorKind::NotFound, is_empty)
+    let is_missing = !data.join("node.toml").exists();
+    (is_missing
+        || matches!(read_identity(data), Err(DataDirError::Identity { .. } | DataDirError::Format { found: 0, .. })))
         && matches!(oplog::cluster_of(&data.join("log")), Ok(Some(_)))
 }
 

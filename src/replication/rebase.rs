@@ -15,7 +15,7 @@ use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows;
 use holdfast_core::view::View as _;
 use holdfast_store::last_copy;
-use holdfast_store::node::{quarantine_other_history, set_state_aside};
+use holdfast_store::node::{quarantine_other_history, set_state_aside, take_unverified};
 use holdfast_store::oplog::{self, Ancestry, Lineage, LogError, LogPosition, LogWriter, Met, RecordPosition};
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
 use holdfast_store::projection::{Applied, Options, Projection};
@@ -184,14 +184,13 @@ impl Rebase {
         quarantine_other_history(&place.data, &self.foreign)?;
         self.stage_snapshot(place)?;
         self.stage_log(place)?;
-        let is_contained = self.is_fork || self.kept > 0 || has_last_send(place)?;
+        let is_contained = !take_unverified(&place.data)? && (self.is_fork || self.kept > 0 || has_last_send(place)?);
         let quarantine = place.data.join("quarantine");
         let now_ms = place.execution.now_ms();
         let old = if is_contained {
             quarantine.join(format!("replaced-{now_ms}"))
         } else {
-            let reason =
-                "the replaced log has messages that the state lacks, as after a copy was put over this data directory";
+            let reason = "the replaced log may have messages that the state lacks, as after a copy was put over this data directory";
             last_copy::quarantine(&place.data, &format!("log-{now_ms}"), reason, &[])?
         };
         link_files(&place.data.join("log"), &old.join("log"))?;
@@ -199,6 +198,10 @@ impl Rebase {
             let (end, state) = (self.index() + self.kept, place.data.join("state"));
             match self.state {
                 Some(ahead) if ahead.index > end => set_state_aside(&place.data, ahead, end)?,
+                // A backup has overtaken it, and the log may not show that both are of one history.
+                Some(own) if own.index < self.index() => {
+                    fs::rename(state, old.join("state"))?;
+                }
                 None if state.exists() => fs::rename(state, old.join("state"))?,
                 _ => {}
             }
@@ -262,6 +265,26 @@ impl Base {
             .unwrap_or_else(|| blake3::hash(format!("mended {epoch} {index}").as_bytes()).into());
         RecordPosition { index, epoch, chain }
     }
+}
+
+/// Replaces a single server's log, which earlier damage keeps from being cut, by an empty one after `state`.
+pub(crate) fn begin_log_after(place: &Place, state: &Projection) -> io::Result<()> {
+    let log = place.data.join("log");
+    let chain = oplog::chain_hash_after(&log, state.applied().index).map_err(io::Error::other)?;
+    let at = Base { chain, stored_chain: None, ..Base::of_state(&place.data, state) }.position();
+    let end = oplog::pieces(&log, 0).map_err(io::Error::other)?.0.pop().map(|piece| piece.end).unwrap_or_default();
+    let lineage = Lineage::load(&log).with([at], at.index);
+    state.checkpoint().map_err(io::Error::other)?;
+    let info = SnapshotInfo { site: place.origin.site, chain: at.chain };
+    snapshot::write_snapshot(&state.hold_checkpoints(), &place.data.join("snapshots"), info, |_| {})
+        .map_err(io::Error::other)?;
+    let old = place.data.join("quarantine").join(format!("replaced-{}", place.execution.now_ms()));
+    create_private_dir(&old)?;
+    fs::rename(&log, old.join("log"))?;
+    [&old, &place.data].into_iter().try_for_each(|dir| sync_dir(dir))?;
+    let before = LogPosition { index: at.index, epoch: at.epoch, hlc: end.hlc, chain: at.chain };
+    LogWriter::create_after(place.log_options(), before).map_err(io::Error::other)?;
+    lineage.store(&log)
 }
 
 fn finish_pending(place: &Place) -> io::Result<()> {

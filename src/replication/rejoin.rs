@@ -177,6 +177,9 @@ fn rewind(place: &Place, order: RewindOrder) -> Result<Option<String>, RejoinErr
             }
             // An earlier try has cut it, or it never came so far.
             Err(LogError::NotInLog { .. }) => {}
+            Err(LogError::Corrupt { .. }) if !super::mending::has_other_node(&place.data, place.origin.node) => {
+                super::rebase::begin_log_after(place, &state).map_err(failed)?;
+            }
             Err(error @ LogError::Corrupt { .. }) => {
                 // It was damaged since. The running node finds the fork again, and then all of its log is replaced.
                 tracing::error!(%error, "the log cannot be cut before the fork");

@@ -102,7 +102,17 @@ impl PairService {
     pub fn open(options: PairOptions) -> Result<Self, PairError> {
         let dir = options.pair_dir();
         let durable = DurableFile::at(&dir).map_err(failed)?;
-        let state = durable.load().map_err(failed)?;
+        let state = match durable.load() {
+            // A server that was never in a pair has voted for nobody, and its log has its epoch.
+            Err(error)
+                if error.kind() == std::io::ErrorKind::InvalidData
+                    && matches!(PairPki::load(&dir), Ok(None))
+                    && options.tls.is_none() =>
+            {
+                None
+            }
+            loaded => loaded.map_err(failed)?,
+        };
         let settings = Arc::new(SettingsCache::open(&dir).map_err(failed)?.owned_by(options.identity.member));
         let (driver, events) = DriverHandle::new();
         let seed = ClusterSeed::open(&dir, options.place.origin).map_err(failed)?;

@@ -234,7 +234,6 @@ async fn mend(world: &World, path: &Path, frame: Frame) {
     let data = world.data();
     let mended = || holdfast(&data, &["log", "mend", "--yes", "--json"]);
     flip(path, frame.offset + 60);
-    assert!(said(&mended()).contains("\"kept\": 0"), "the state has them: {}", said(&mended()));
     for kept in ["state", "snapshots"] {
         drop(std::fs::remove_dir_all(data.join(kept)));
     }

@@ -163,6 +163,31 @@ async fn a_damaged_log_with_records_that_no_backup_has() {
 }
 
 #[tokio::test]
+async fn two_gaps_of_which_a_backup_has_the_first() {
+    let mut office = Office::open().await;
+    office.say(&["zqsaved", "third"]).await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    office.say(&["fourth", "zqlost", "sixth"]).await;
+    office.server.stop().await;
+    ["zqsaved", "zqlost"].iter().for_each(|text| office.rot(text));
+    ["state", "snapshots"].iter().for_each(|name| std::fs::remove_dir_all(office.path(name)).unwrap());
+    office.assert_recovers(&["log mend", "start"], &["first", "zqsaved", "third", "fourth", "sixth"]).await;
+}
+
+#[tokio::test]
+async fn a_backup_that_is_newer_than_all_that_is_left() {
+    let mut office = Office::open().await;
+    let snapshots = office.place.path().join("snapshots");
+    copy(&office.path("snapshots"), &snapshots);
+    office.say(&["second"]).await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    office.server.stop().await;
+    ["state", "log", "pair"].iter().for_each(|name| std::fs::remove_dir_all(office.path(name)).unwrap());
+    copy(&snapshots, &office.path("snapshots"));
+    office.assert_recovers(&["log mend", "start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
 async fn a_gap_that_a_later_channel_depends_on() {
     let mut office = Office::open().await;
     let channel =
@@ -200,15 +225,14 @@ async fn a_damaged_log_whose_records_the_state_has() {
 }
 
 #[tokio::test]
-async fn a_lost_identity_or_segment_header() {
-    for name in ["node.toml", "log/00000000000000000001.seg"] {
+async fn a_damaged_identity_or_segment_header() {
+    for (name, steps) in [("node.toml", 0), ("log/00000000000000000001.seg", 0), ("pair/durable.bin", 1)] {
         let mut office = Office::open().await;
         office.server.stop().await;
         let mut bytes = std::fs::read(office.path(name)).unwrap();
-        let count = if name == "node.toml" { bytes.len() } else { 16 };
-        bytes[..count].fill(0);
+        bytes[..16].fill(0);
         std::fs::write(office.path(name), bytes).unwrap();
-        office.assert_recovers(&["log mend", "start"], &["first"]).await;
+        office.assert_recovers(&["log mend", "start"][steps..], &["first"]).await;
     }
 }
 

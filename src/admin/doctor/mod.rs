@@ -96,8 +96,10 @@ impl Report {
             findings.iter().filter(|one| one["level"] != "info" && !text(one, "code").starts_with("site_")),
         );
         let found = Vec::from_iter(alarms.iter().map(|alarm| text(alarm, "code"))).join(", ");
-        // The alarm of a quarantine or a backup that has the lost records names the command.
-        let first = alarms.iter().find(|alarm| alarm["level"] == "critical" && alarm["code"] != "records_lost");
+        // These follow from another alarm, if there is one, and that names the command.
+        let is_cause =
+            |alarm: &&&serde_json::Value| !matches!(alarm["code"].as_str(), Some("records_lost" | "virtual_ip_down"));
+        let first = alarms.iter().filter(is_cause).find(|alarm| alarm["level"] == "critical");
         self.add(match first.or(alarms.first()) {
             None => Check::ok(ALARMS, "none"),
             Some(first) if first["level"] == "critical" => Check::fail(ALARMS, found, text(first, "detail")),
@@ -194,7 +196,7 @@ pub fn examine_all(patient: Patient<'_>) -> io::Result<Report> {
         None => {
             let is_stopped = matches!(lockfile::holder(patient.data), Ok(None));
             let report = examine(&options).with(vec![check_encryption(patient.data, config.storage.require_encrypted)]);
-            let report = report.with(Vec::from_iter(access::check(patient.data)));
+            let report = report.with(Vec::from_iter(is_stopped.then(|| access::check(patient.data)).flatten()));
             report.with(if is_stopped { stopped::checks(patient.data) } else { Vec::new() })
         }
     };
@@ -308,10 +310,15 @@ fn check_data_dir(data: &Path) -> Check {
             "Run `holdfast log mend --data {}`: it writes the file again.",
             stopped::path_word(&data.to_string_lossy())
         );
-        return Check::fail(NAME, format!("{shown} has a log, but its node.toml is missing or empty"), advice);
+        return Check::fail(NAME, format!("{shown} has a log, but its node.toml is missing or damaged"), advice);
     }
     match read_identity(data) {
         Ok(identity) => Check::ok(NAME, format!("{shown}, node {} of cluster {}", identity.node, identity.cluster_id)),
+        Err(_) if !data.join("node.toml").exists() && data.join("state").exists() => Check::fail(
+            NAME,
+            format!("{shown} has a state, but neither a log nor node.toml"),
+            format!("Restore a backup: `holdfast restore --from DIR --force --replace-original --data {shown}`."),
+        ),
         Err(DataDirError::Io { source, .. }) if source.kind() == io::ErrorKind::NotFound => Check::fail(
             NAME,
             format!("{shown} has no node.toml"),

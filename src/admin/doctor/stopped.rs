@@ -130,10 +130,9 @@ impl Repair<'_> {
             let advice = "Free disk space, then run `holdfast doctor` again.";
             return damage.map_or_else(|| Check::ok(NAME, "intact"), |found| Check::fail(NAME, found, advice));
         };
-        let mend = format!(
-            "Run `holdfast log mend {}`: it continues from the state, which has the records.",
-            self.data_flag()
-        );
+        let from_state =
+            format!("Run `holdfast log mend {}`: it continues from the state or a snapshot.", self.data_flag());
+        let mend = self.mend_from_backup(applied + 1).unwrap_or(from_state);
         if log.segments == 0 && applied > 0 {
             return Check::fail(NAME, "the log is missing", mend);
         }
@@ -144,7 +143,10 @@ impl Repair<'_> {
             let found = format!("the log begins at record {first}, and no state or snapshot has the records before it");
             return Check::fail(NAME, found, self.refill(first - 1).unwrap_or_else(|| self.mend_by_hand()));
         }
-        if let Some(found) = damage {
+        let lost_end = last
+            .filter(|last| *last < applied)
+            .map(|last| format!("the log has lost records {} to {applied}", last + 1));
+        if let Some(found) = damage.filter(|_| lost_end.is_none() || self.has_other_node) {
             let (_, gaps) = oplog::pieces(&self.data.join("log"), applied + 1).unwrap_or_default();
             let Some(lost) = gaps.iter().find(|gap| gap.records() > 0) else {
                 // A start does not get past a damaged header.
@@ -154,18 +156,16 @@ impl Repair<'_> {
                 let advice = "The state has those records. Start the server, run `holdfast backup now --full`, and check the disk.";
                 return Check::warn(NAME, found, advice);
             };
-            let mend = || {
-                format!(
-                    "No known backup has its records. If one has, add --from DIR. Run `holdfast log mend {}`: it shows what is lost, and asks.",
+            let mend = || match self.may_have_unseen_backups() {
+                true => self.mend_by_hand(),
+                false => format!(
+                    "No backup has its records. Run `holdfast log mend {}`: it shows what is lost, and asks.",
                     self.data_flag()
-                )
+                ),
             };
             return Check::fail(NAME, found, self.refill(lost.last).unwrap_or_else(mend));
         }
-        match last
-            .filter(|last| *last < applied)
-            .map(|last| format!("the log has lost records {} to {applied}", last + 1))
-        {
+        match lost_end {
             Some(found) if self.has_other_node => Check::warn(NAME, found, "Start the server: another node has them."),
             Some(found) => Check::fail(NAME, found, mend),
             None => Check::ok(NAME, format!("intact, {} records", log.entries)),
@@ -190,7 +190,21 @@ impl Repair<'_> {
                         is replaced\" in the manual. If no other node is left, run `holdfast log mend`.";
             return Some(text.to_owned());
         }
-        let all = self.backups.iter().flat_map(|(target, all)| all.iter().flatten().map(move |one| (target, one)));
+        self.mend_from_backup(needed)
+    }
+
+    /// Without a state, only their folders show that there are targets.
+    fn may_have_unseen_backups(&self) -> bool {
+        let has_folders = self.data.join("backup/targets").read_dir().is_ok_and(|mut folders| folders.next().is_some());
+        self.backups.iter().any(|(_, found)| found.is_none()) || self.backups.is_empty() && has_folders
+    }
+
+    fn mend_from_backup(&self, needed: u64) -> Option<String> {
+        let all = self
+            .backups
+            .iter()
+            .filter(|_| !self.has_other_node)
+            .flat_map(|(target, all)| all.iter().flatten().map(move |one| (target, one)));
         let (target, backup) = all.max_by_key(|(_, one)| (one.until.epoch, one.until.index))?;
         if backup.until.index < needed {
             return None;
@@ -201,7 +215,8 @@ impl Repair<'_> {
         };
         let (key, name) = (if backup.is_encrypted() { " --key KEY_FILE" } else { "" }, backup.name());
         Some(format!(
-            "Take the missing records from {}, and keep all later ones: `holdfast log mend {from} --backup {name}{key} {}`.",
+            "Take the missing records from {}, and keep all later ones: `holdfast log mend {from} --backup {name}{key} {}`. \
+             If that backup is of another history, run it without one.",
             target.name,
             self.data_flag()
         ))
@@ -209,7 +224,8 @@ impl Repair<'_> {
 
     fn mend_by_hand(&self) -> String {
         format!(
-            "Take the missing records from a backup, and keep all later ones: `holdfast log mend --from DIR {}`.",
+            "Take the missing records from a backup, and keep all later ones: `holdfast log mend --from DIR {}`. \
+             Only if there is no backup, run it without --from.",
             self.data_flag()
         )
     }

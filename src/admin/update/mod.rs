@@ -34,6 +34,7 @@ pub use hold::hold_for;
 pub use installer::{Replaced, Verified, verify};
 pub use keys::{check_keys, make_key, sign};
 pub use places::{Installed, Places};
+pub use service::SERVICE_HOME;
 pub use service::service_data;
 pub(crate) use trouble::Trouble;
 pub(crate) use view::UpdateView;

@@ -12,6 +12,9 @@ const UNIT_DIRS: [&str; 4] =
 const NOTE: &str = "etc/holdfast/data-directory";
 const DEFAULT: &str = "var/lib/holdfast/data";
 
+/// Belongs to the service's user, also when the data directory is missing.
+pub const SERVICE_HOME: &str = "/var/lib/holdfast";
+
 /// The data directory of the service that is installed below `root`, which is `/` outside tests.
 #[must_use]
 pub fn service_data(root: &Path) -> PathBuf {

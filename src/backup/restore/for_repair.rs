@@ -2,10 +2,12 @@
 //! give a snapshot to a log of another history.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
 use holdfast_store::oplog::{self, Met};
 use holdfast_store::projection::snapshot::{self, SnapshotInfo};
+use holdfast_store::projection::{Options, Projection};
 use tokio_util::sync::CancellationToken;
 
 use super::fetch::Tell;
@@ -36,7 +38,7 @@ pub fn fetch_snapshot(
         holdfast_base::ops::durable_file::create_private_dir(&scratch).map_err(RestoreError::io("create", &scratch))?;
         check_room(&scratch, checked.unpacked_bytes())?;
         let opened = build_and_open(&source, &checked, &scratch)?;
-        if differs(&opened, &data.join("log")) {
+        if differs(&opened, &data.join("log")) || contradicts_state(&opened, data, cluster) {
             return Err(RestoreError::OtherHistory);
         }
         let state = opened.node.projection();
@@ -48,6 +50,19 @@ pub fn fetch_snapshot(
     let fetched = fetch();
     remove_scratch();
     fetched
+}
+
+/// Whether the backup has another record where the node's state or one of its snapshots ends.
+fn contradicts_state(backup: &Opened, data: &Path, cluster: [u8; 16]) -> bool {
+    let snapshots = snapshot::list_snapshots(&data.join("snapshots")).unwrap_or_default();
+    let manifests = snapshots.iter().filter_map(|dir| snapshot::read_manifest(dir).ok());
+    let open = || Projection::open(&Options::new(data, cluster, Arc::new(|_| {}))).ok();
+    let state = data.join("state").exists().then(open).flatten();
+    let state =
+        state.and_then(|state| Some((state.applied.index, HEXLOWER.encode(&state.projection.stored_chain().ok()??))));
+    manifests.map(|manifest| (manifest.index, manifest.chain)).chain(state).any(|(index, chain)| {
+        backup.node.log().position_at(index).is_ok_and(|there| HEXLOWER.encode(&there.chain) != chain)
+    })
 }
 
 /// Whether a log has another record than the backup anywhere, as far as both can be read.

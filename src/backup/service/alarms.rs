@@ -108,7 +108,10 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
 }
 
 /// Records that only the backups have.
-fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind, is_old }: &SeenLoss) -> Alarm {
+fn last_copy(
+    target: &str,
+    SeenLoss { history, backup, records, holds, kind, is_old, is_encrypted }: &SeenLoss,
+) -> Alarm {
     let (code, what) = match kind {
         LossKind::Lost => ("backup_last_copy", format!("has {records} records that this server lacks")),
         LossKind::Unproven => {
@@ -119,6 +122,7 @@ fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind, is_
             format!("has {records} records of another server, which was restored from these backups"),
         ),
     };
+    let key = if *is_encrypted { " --key KEY_FILE" } else { "" };
     let holds = match holds {
         0 => String::new(),
         count => {
@@ -130,7 +134,7 @@ fn last_copy(target: &str, SeenLoss { history, backup, records, holds, kind, is_
         target: Some(target.to_owned()),
         text: format!(
             "backup {backup} on {target} {what}, so history {history} is pinned.{holds} To see its messages and bring them back: `holdfast merge \
-             --target {target} --backup {backup} --dry-run`. This alarm stays after a merge. Then, or if nothing is needed, let \
+             --target {target} --backup {backup}{key} --dry-run`. This alarm stays after a merge. Then, or if nothing is needed, let \
              retention remove the backup: `holdfast backup accept-loss {target} --history \
              {history} --records {records}`"
         ),

@@ -257,6 +257,7 @@ pub(super) struct SeenLoss {
     pub history: String,
     /// The newest of those backups.
     pub backup: String,
+    pub is_encrypted: bool,
     pub records: u64,
     /// How many legal holds are among them.
     pub holds: usize,
@@ -324,6 +325,7 @@ impl Look {
                 records: loss.records,
                 holds: survey.holds_lacking(loss),
                 kind: loss.kind,
+                is_encrypted: contents.manifest(loss.last)?.is_encrypted(),
                 is_old: !contents.manifest(loss.last)?.knows_histories(),
             })
         });

@@ -43,6 +43,7 @@ pub use history::quarantine_other_history;
 pub use loss::set_state_aside;
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
+pub use unbound::take_unverified;
 pub use watermark::forget_watermark;
 
 use crate::limits;

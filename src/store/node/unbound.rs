@@ -1,8 +1,7 @@
 //! A state without a chain hash, such as one of version 0.3, is verified once: its hash must be that of a state rebuilt from the log.
 //! A large one is verified in the background, and the node restarts if it fails. Must never call a state foreign without that proof.
 
-use std::error::Error;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
@@ -10,19 +9,26 @@ use data_encoding::HEXLOWER;
 use holdfast_base::ops::disk::free_bytes;
 use holdfast_base::ops::durable_file::{create_private_dir, remove_durably, write_private};
 use holdfast_base::ops::tree::bytes_in;
-use holdfast_core::machine::Machine;
 
 use super::history::{contradicts, parse_chain};
 use super::{Execution, NodeOptions};
 use crate::limits::{UNBOUND_STATE_BYTES_AT_START_MAX, UNBOUND_STATE_NICE, UNBOUND_STATE_ROOM_FACTOR};
 use crate::oplog::LogReader;
-use crate::projection::{Applied, Opened, Options, Projection, snapshot};
+use crate::projection::{Applied, Opened, Projection, snapshot};
 use crate::test_limits::scaled;
 
 /// Has the state's index and its hash in hex, or [`FOREIGN`] in place of the hash.
 const FILE: &str = "run/unverified-state";
 const FOREIGN: &str = "foreign";
 const SCRATCH: &str = "run/state-check";
+
+/// Whether a stopped node's state could not be verified. Forgets that, as the caller replaces the log.
+///
+/// # Errors
+/// When the disk refuses.
+pub fn take_unverified(data: &Path) -> io::Result<bool> {
+    if data.join(FILE).exists() { remove_durably(&data.join(FILE)).map(|()| true) } else { Ok(false) }
+}
 
 pub(super) struct Unbound {
     data: PathBuf,
@@ -52,7 +58,7 @@ impl Unbound {
 
     /// The state that was noted is no longer in use.
     pub(super) fn forget(&self) -> io::Result<()> {
-        if self.read().is_some() { remove_durably(&self.data.join(FILE)) } else { Ok(()) }
+        take_unverified(&self.data).map(drop)
     }
 
     /// Verifies what [`judge`](Self::judge) has left.
@@ -79,31 +85,22 @@ impl Unbound {
         }
         let rebuilt = self.hash_at(index);
         remove_scratch();
-        match rebuilt {
-            Ok(rebuilt) if rebuilt != hash => return self.write(index, FOREIGN).map(|()| true),
-            Ok(_) => tracing::info!(index, "the state is verified against the log"),
-            // Nothing could take the state's place either.
-            Err(error) => tracing::warn!(%error, "the state cannot be verified against the log"),
+        match rebuilt? {
+            Some(rebuilt) if rebuilt != hash => return self.write(index, FOREIGN).map(|()| true),
+            Some(_) => tracing::info!(index, "the state is verified against the log"),
+            // `log mend` then keeps the log in quarantine.
+            None if self.log.first_index() <= index && self.log.damage().known().is_some() => return Ok(false),
+            None => tracing::warn!("no snapshot and log can verify the state, nor take its place"),
         }
         self.forget().map(|()| false)
     }
 
-    fn hash_at(&self, index: u64) -> Result<String, Box<dyn Error>> {
-        create_private_dir(&self.data.join(SCRATCH))?;
-        let options = Options::new(&self.data.join(SCRATCH), self.cluster, Arc::new(|_| {}));
-        let earlier = self.snapshots().into_iter().rev().filter(|(at, _)| *at <= index);
-        let loaded = earlier.filter_map(|(_, dir)| Projection::open_from_snapshot(&options, &dir).ok()).next();
-        let Opened { projection: state, applied, .. } = loaded.map_or_else(|| Projection::open(&options), Ok)?;
-        let mut machine = Machine::default();
-        for entry in self.log.read_from(applied.index + 1)?.take(usize::try_from(index - applied.index)?) {
-            let entry = entry?;
-            let writes = machine.apply(&entry, &state)?.writes;
-            state.commit(Applied { index: entry.index, epoch: entry.epoch }, &writes)?;
-        }
-        if state.applied().index != index {
-            return Err("the log ends before it".into());
-        }
-        Ok(HEXLOWER.encode(&state.state_hash().1.to_bytes()))
+    fn hash_at(&self, index: u64) -> io::Result<Option<String>> {
+        let (scratch, snapshots) =
+            (self.data.join(SCRATCH), self.snapshots().into_iter().map(|(_, dir)| dir).collect());
+        create_private_dir(&scratch)?;
+        let state = Projection::rebuild_at(&self.data, self.cluster, index, snapshots, Some(&scratch));
+        Ok(state.map_err(io::Error::other)?.map(|state| HEXLOWER.encode(&state.state_hash().1.to_bytes())))
     }
 
     /// The snapshots of this log's history with their indexes, the oldest first.

@@ -50,6 +50,7 @@ pub fn survivors(dir: &Path, from: u64) -> Result<Survivors, LogError> {
         decoder,
         tracker: Tracker::new(LogPosition { index: first - 1, ..LogPosition::default() }),
         chained: false,
+        after_gap: None,
         lost: None,
         is_torn: false,
         ready: VecDeque::new(),
@@ -65,7 +66,10 @@ pub fn survivors(dir: &Path, from: u64) -> Result<Survivors, LogError> {
 pub fn chain_hash_after(dir: &Path, index: u64) -> Result<Option<Digest>, LogError> {
     let mut records = survivors(dir, index)?;
     Ok(match records.next_step()? {
-        Some(Step::Record(record)) if record.entry.index == index && records.chained => Some(record.chain),
+        Some(Step::Record(record)) if record.entry.index == index && records.chained => match records.after_gap {
+            Some(end) if index <= end.index => (index == end.index).then_some(end.chain),
+            _ => Some(record.chain),
+        },
         _ => None,
     })
 }
@@ -89,6 +93,8 @@ pub struct Survivors {
     tracker: Tracker,
     /// Its chain hash is known.
     chained: bool,
+    /// The end of the latest frame that was read without its predecessor. Of its records, only the last has a known chain hash.
+    after_gap: Option<LogPosition>,
     /// The damage that was met since.
     lost: Option<Gap>,
     is_torn: bool,
@@ -266,6 +272,7 @@ impl Survivors {
         } else {
             let verified = self.decoder.decode_alone(header, frame)?;
             self.tell_missing(header.first_index - 1);
+            self.after_gap = Some(end);
             let epoch = verified.last().map_or(0, |last| last.entry.epoch);
             (self.tracker, self.chained) = (Tracker::new(LogPosition { epoch, ..end }), true);
             verified

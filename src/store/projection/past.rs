@@ -1,6 +1,6 @@
 //! The state of a stopped node at an earlier record of its log. Must never change the log, the snapshots, or a state that is further on.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_core::machine::Machine;
@@ -9,6 +9,11 @@ use super::store::MemoryStore;
 use super::{Applied, Options, Projection, ProjectionError, snapshot};
 use crate::limits::REPLAY_REPORT_RECORDS;
 use crate::oplog::{Met, survivors};
+
+fn clear(scratch: Option<&Path>) -> Result<(), ProjectionError> {
+    let Some(state) = scratch.map(|dir| dir.join("state")).filter(|state| state.exists()) else { return Ok(()) };
+    std::fs::remove_dir_all(&state).map_err(|error| ProjectionError::io("remove", &state, &error))
+}
 
 impl Projection {
     /// The state after the record `index`. It is the stored state if that is not further on; otherwise it is built in `scratch/state`, or
@@ -24,23 +29,28 @@ impl Projection {
     ) -> Result<Option<Self>, ProjectionError> {
         // A failing store shows in the calls themselves.
         let options = |dir: &Path| Options::new(dir, cluster, Arc::new(|_| {}));
-        let clear = || match scratch.map(|dir| dir.join("state")).filter(|state| state.exists()) {
-            Some(state) => {
-                std::fs::remove_dir_all(&state).map_err(|error| ProjectionError::io("remove", &state, &error))
-            }
-            None => Ok(()),
-        };
-        clear()?;
+        clear(scratch)?;
         if scratch.is_some()
             && let Ok(stored) = Self::open(&options(data))
             && stored.projection.advance(data, index)?
         {
             return Ok(Some(stored.projection));
         }
-        let mut snapshots = snapshot::list_snapshots(&data.join("snapshots"))?;
+        Self::rebuild_at(data, cluster, index, snapshot::list_snapshots(&data.join("snapshots"))?, scratch)
+    }
+
+    /// The same without the stored state, from one of these snapshots or from nothing.
+    pub(crate) fn rebuild_at(
+        data: &Path,
+        cluster: [u8; 16],
+        index: u64,
+        mut snapshots: Vec<PathBuf>,
+        scratch: Option<&Path>,
+    ) -> Result<Option<Self>, ProjectionError> {
+        let options = |dir: &Path| Options::new(dir, cluster, Arc::new(|_| {}));
         snapshots.retain(|dir| snapshot::read_manifest(dir).is_ok_and(|manifest| manifest.index <= index));
         for base in snapshots.iter().rev().map(Some).chain([None]) {
-            clear()?;
+            clear(scratch)?;
             let opened = match (scratch, base) {
                 (Some(scratch), Some(base)) => Self::open_from_snapshot(&options(scratch), base),
                 (Some(scratch), None) => Self::open(&options(scratch)),
