@@ -44,7 +44,8 @@ pub(crate) fn compare(data: &Path) {
     assert_eq!(recovery.cut_tail, None, "a server that was stopped leaves no torn tail");
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let opened = Projection::open(&options(data, cluster)).expect("the server's state opens");
-    assert_eq!(opened.outcome, OpenOutcome::Opened);
+    // It may be verified first, but never rebuilt.
+    assert!(matches!(opened.outcome, OpenOutcome::Opened | OpenOutcome::Checked), "{:?}", opened.outcome);
     assert_eq!(opened.applied.index, log.last_index(), "a server that was stopped leaves nothing to replay");
     let kept = opened.projection.state_hash();
     assert_eq!(opened.projection.full_state_hash().expect("each row is read"), kept);

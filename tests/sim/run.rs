@@ -227,7 +227,11 @@ impl Driver {
         let quiet = self.world.quiet.load(Ordering::Relaxed) && busy == 0;
         let whole = [&one, &two].iter().all(|one| one.node.log().damage().known().is_none());
         let equal = ends[0] == ends[1] && applied == ends && actives[0] != actives[1] && whole;
-        if equal && salvaged && quiet && still_ms >= STILL_MS {
+        // Files are fetched beside the log, and a failed attempt is repeated later.
+        let has_files = || {
+            still_ms >= 5 * STILL_MS || invariants::equal_nodes::have_same_files(&self.world, [&one.node, &two.node])
+        };
+        if equal && salvaged && quiet && still_ms >= STILL_MS && has_files() {
             return Ok([one.node, two.node]);
         }
         Err(format!(

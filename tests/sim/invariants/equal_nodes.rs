@@ -41,6 +41,10 @@ pub(crate) fn check(world: &World, nodes: [&Node; 2]) -> Result<(), String> {
     Ok(())
 }
 
+pub(crate) fn have_same_files(world: &World, nodes: [&Node; 2]) -> bool {
+    blobs(&world.dirs[0], nodes[0]) == blobs(&world.dirs[1], nodes[1])
+}
+
 /// Without uploads whose message was never logged: a node may have died before it copied one.
 fn blobs(data: &Path, node: &Node) -> BTreeMap<String, u64> {
     let mut found = BTreeMap::new();
