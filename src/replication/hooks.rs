@@ -49,7 +49,7 @@ impl HookState {
         self.latest.lock().clone()?.1.err()
     }
 
-    /// Called while no hook runs, before `on_active` or after `on_standby`.
+    /// Called before `on_active`.
     fn note_own(&self) {
         self.own.lock().extend(local_addresses().unwrap_or_default());
     }
@@ -82,17 +82,16 @@ impl Hooks {
         loop {
             let role = *roles.borrow_and_update();
             let program = if role == Role::Active { &self.on_active } else { &self.on_standby };
-            if role == Role::Active && program.is_some() {
+            let may_add = role == Role::Active && program.is_some();
+            if may_add {
                 state.note_own();
             }
             let result = match program {
                 Some(line) => self.call(line, role, epoch()).await,
                 None => Ok(()),
             };
-            match (&self.on_active, role, &result) {
-                (Some(_), Role::Active, _) => state.note_added(),
-                (Some(_), _, Ok(())) => state.note_own(),
-                _ => {}
+            if may_add {
+                state.note_added();
             }
             let has_failed = result.is_err();
             *state.latest.lock() = Some((role, result));

@@ -188,6 +188,25 @@ async fn a_backup_that_is_newer_than_all_that_is_left() {
 }
 
 #[tokio::test]
+async fn a_short_log_without_a_state_while_the_backup_disk_is_away() {
+    let mut office = Office::open().await;
+    let lose_end = lose_end_later(office.server.data());
+    office.say(&["second"]).await;
+    back_up_on(&office.owner.api, "disk", false).await;
+    office.server.stop().await;
+    lose_end();
+    std::fs::remove_dir_all(office.path("state")).unwrap();
+    let [backups, away] = ["backups", "away"].map(|name| office.place.path().join(name));
+    std::fs::rename(&backups, &away).unwrap();
+    std::fs::create_dir(&backups).unwrap();
+    assert!(
+        office.server.command(&["doctor"]).run().await.expect(1).stdout.contains("Next step: Mount the backup disk")
+    );
+    std::fs::rename(&away, &backups).unwrap();
+    office.assert_recovers(&["log mend", "start"], &["first", "second"]).await;
+}
+
+#[tokio::test]
 async fn a_gap_that_a_later_channel_depends_on() {
     let mut office = Office::open().await;
     let channel =

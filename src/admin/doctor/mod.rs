@@ -96,10 +96,14 @@ impl Report {
             findings.iter().filter(|one| one["level"] != "info" && !text(one, "code").starts_with("site_")),
         );
         let found = Vec::from_iter(alarms.iter().map(|alarm| text(alarm, "code"))).join(", ");
-        // These follow from another alarm, if there is one, and that names the command.
-        let is_cause =
-            |alarm: &&&serde_json::Value| !matches!(alarm["code"].as_str(), Some("records_lost" | "virtual_ip_down"));
-        let first = alarms.iter().filter(is_cause).find(|alarm| alarm["level"] == "critical");
+        let urgency = |alarm: &&&serde_json::Value| match alarm["code"].as_str() {
+            // The node's other alarms follow from these.
+            Some("pair_made_anew" | "removed_from_pair") => 0,
+            // These follow from another alarm, if there is one, and that names the command.
+            Some("records_lost" | "virtual_ip_down") => 2,
+            _ => 1,
+        };
+        let first = alarms.iter().filter(|alarm| alarm["level"] == "critical").min_by_key(urgency);
         self.add(match first.or(alarms.first()) {
             None => Check::ok(ALARMS, "none"),
             Some(first) if first["level"] == "critical" => Check::fail(ALARMS, found, text(first, "detail")),

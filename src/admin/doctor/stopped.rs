@@ -15,8 +15,9 @@ use holdfast_base::ops::tree::{bytes_in, copy_tree};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{BackupPlace, BackupTarget, Backups};
 use holdfast_core::view::ViewExt as _;
+use holdfast_store::node::last_applied;
 use holdfast_store::oplog::{self, VerifyReport};
-use holdfast_store::projection::{Options, Projection, snapshot};
+use holdfast_store::projection::{Applied, Options, Projection, snapshot};
 
 use crate::limits::{DOCTOR_STATE_BYTES_MAX, DOCTOR_STATE_ROOM_FACTOR};
 use crate::overview::shell_word;
@@ -122,7 +123,9 @@ impl Repair<'_> {
     /// `applied` is the last record that the state has.
     fn check_log(&self, log: &VerifyReport, applied: Option<u64>) -> Check {
         const NAME: &str = "log";
-        let (first, last) = (log.first_index.unwrap_or(1), log.last.map(|last| last.index));
+        let behind_damage = || Some(oplog::pieces(&self.data.join("log"), 0).ok()?.0.pop()?.end);
+        let end = if log.is_clean() { log.last } else { behind_damage() };
+        let (first, last) = (log.first_index.unwrap_or(1), end.map(|end| end.index));
         let damage = log.findings.first().map(|first| {
             format!("the log is damaged at record {} ({}: {})", first.index, first.path.display(), first.what)
         });
@@ -168,7 +171,20 @@ impl Repair<'_> {
         match lost_end {
             Some(found) if self.has_other_node => Check::warn(NAME, found, "Start the server: another node has them."),
             Some(found) => Check::fail(NAME, found, mend),
-            None => Check::ok(NAME, format!("intact, {} records", log.entries)),
+            None => self.check_end(end.map(Applied::from).unwrap_or_default(), log.entries),
+        }
+    }
+
+    /// Without a state, only the watermark shows that an intact log is too short. A start would go on without the rest.
+    fn check_end(&self, end: Applied, records: u64) -> Check {
+        let applied = last_applied(&self.data.join("pair"));
+        let found = format!("the log has lost records {} to {}", end.index + 1, applied.index);
+        let by_hand = || self.may_have_unseen_backups().then(|| self.mend_by_hand());
+        match self.mend_from_backup(end.index + 1).or_else(by_hand) {
+            Some(advice) if applied > end && applied.index > end.index && !self.has_other_node => {
+                Check::fail("log", found, advice)
+            }
+            _ => Check::ok("log", format!("intact, {records} records")),
         }
     }
 
@@ -196,7 +212,8 @@ impl Repair<'_> {
     /// Without a state, only their folders show that there are targets.
     fn may_have_unseen_backups(&self) -> bool {
         let has_folders = self.data.join("backup/targets").read_dir().is_ok_and(|mut folders| folders.next().is_some());
-        self.backups.iter().any(|(_, found)| found.is_none()) || self.backups.is_empty() && has_folders
+        self.backups.iter().any(|(_, found)| found.as_ref().is_none_or(Vec::is_empty))
+            || self.backups.is_empty() && has_folders
     }
 
     fn mend_from_backup(&self, needed: u64) -> Option<String> {
@@ -216,7 +233,7 @@ impl Repair<'_> {
         let (key, name) = (if backup.is_encrypted() { " --key KEY_FILE" } else { "" }, backup.name());
         Some(format!(
             "Take the missing records from {}, and keep all later ones: `holdfast log mend {from} --backup {name}{key} {}`. \
-             If that backup is of another history, run it without one.",
+             If that backup is damaged or of another history, name an earlier one, or none.",
             target.name,
             self.data_flag()
         ))
@@ -224,8 +241,8 @@ impl Repair<'_> {
 
     fn mend_by_hand(&self) -> String {
         format!(
-            "Take the missing records from a backup, and keep all later ones: `holdfast log mend --from DIR {}`. \
-             Only if there is no backup, run it without --from.",
+            "Mount the backup disk, take the missing records from it, and keep all later ones: `holdfast log mend --from DIR {}`. \
+             Only if there is no backup, run it without --from, and start the server.",
             self.data_flag()
         )
     }

@@ -44,7 +44,7 @@ pub use loss::set_state_aside;
 pub use queue::{QueueState, Received, dated};
 pub use start::{Execution, NodeOptions, StartError, StartReport, applied_on_disk};
 pub use unbound::take_unverified;
-pub use watermark::forget_watermark;
+pub use watermark::{forget_watermark, last_applied};
 
 use crate::limits;
 use crate::oplog::{LogError, LogPosition, LogReader};

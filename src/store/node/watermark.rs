@@ -30,6 +30,12 @@ pub fn forget_watermark(pair_dir: &Path) -> io::Result<()> {
     if pair_dir.is_dir() { remove_durably(&path(pair_dir)) } else { Ok(()) }
 }
 
+/// The last record that a stopped node is known to have applied.
+#[must_use]
+pub fn last_applied(pair_dir: &Path) -> Applied {
+    Marks::read(pair_dir).applied
+}
+
 /// The contents of the file: seven little-endian numbers, then their CRC32C.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Marks {
