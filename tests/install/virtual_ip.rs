@@ -154,7 +154,7 @@ impl Office {
         }
         let active = &self.nodes[0];
         for (address, why) in [
-            ("10.8.0.1", "already uses the address"),
+            ("10.8.0.1", "virtual_ip_in_use"),
             ("10.8.0.3", "is the address of"),
             ("10.8.0.255", "part of the network settings"),
             ("10.9.0.100", "no connected interface"),
