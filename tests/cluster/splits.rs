@@ -49,7 +49,8 @@ async fn a_send_that_was_held_on_its_way_through_the_standby_is_not_stored_again
 
 /// From the return of a node with so many messages, of which the other one has as many of its own, until the pair is protected.
 async fn merge_time(records: usize) -> Duration {
-    let mut pair = Pair::start(PairOptions::alone()).await;
+    let env = vec![("HOLDFAST_LIMITS_SENDS_PER_SECOND".to_owned(), "0".to_owned())];
+    let mut pair = Pair::start(PairOptions { env, ..PairOptions::alone() }).await;
     pair.nodes[1].stop().await;
     flood(&pair.owner, &pair.channel, records).await;
     pair.nodes[0].kill9();
