@@ -466,7 +466,9 @@ async fn a_server_that_would_be_unsafe_or_misunderstand_does_not_start() {
     let before = tree(&data);
     let refused = serve(&["--no-tls", "--listen", "127.0.0.1:0"]).run().await;
     assert!(refused.expect(1).stderr.contains('9'), "it says which format: {refused:?}");
-    assert_eq!(tree(&data), before, "nothing was changed");
+    // It leaves the cause for `holdfast doctor`.
+    std::fs::remove_file(data.join("run/start-failure.txt")).unwrap();
+    assert_eq!(tree(&data), before, "nothing else was changed");
     std::fs::write(&node, known).unwrap();
     server.restart().await;
     server.stop().await;
