@@ -20,3 +20,9 @@ pub(crate) fn is_site_independent(parts: &Parts) -> bool {
     };
     is_listed && !parts.headers.contains_key("holdfast-after")
 }
+
+/// Whether a request fetches or completes presses. Only one site may hand those to a bot, so another does only once the bot's own is gone.
+pub(crate) fn is_about_presses(parts: &Parts) -> bool {
+    let route = parts.extensions.get::<MatchedPath>().and_then(|path| path.as_str().strip_prefix("/api/v1"));
+    matches!(route, Some("/presses" | "/presses/{press_id}/complete")) && !parts.headers.contains_key("holdfast-after")
+}

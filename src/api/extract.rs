@@ -18,7 +18,7 @@ use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, Visitor}
 
 use super::consistency::check_current;
 use super::{ApiError, App, admin_access};
-use crate::any_site::is_site_independent;
+use crate::any_site::{is_about_presses, is_site_independent};
 use crate::limits;
 
 /// A JSON body. Unknown fields are refused by the shapes themselves.
@@ -218,9 +218,16 @@ impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for AnyUser {
             return Err(ApiError::unauthenticated());
         }
         let is_plain_bot = meant.is_none() && identity.session.expires_ms == NEVER_MS;
-        let visited = if is_plain_bot { sites::own(node.projection())? } else { None }
-            .filter(|site| site.origin_of(identity.session.id) != site.number && is_site_independent(parts))
-            .map(|site| site.number);
+        let visited = match if is_plain_bot { sites::own(node.projection())? } else { None } {
+            Some(site) if site.origin_of(identity.session.id) != site.number => {
+                let is_gone = || {
+                    sites::safe::gone(node.projection(), &site)
+                        .map(|gone| gone & sites::bit(site.origin_of(identity.session.id)) != 0)
+                };
+                (is_site_independent(parts) || is_about_presses(parts) && is_gone()?).then_some(site.number)
+            }
+            _ => None,
+        };
         sites::admit(node.projection(), &identity.user, identity.session.id, meant.or(visited))?;
         if apps::owner_of(node.projection(), identity.user.id)?.is_some() {
             let origin = super::cors::foreign_origin(state.as_ref(), &parts.headers);

@@ -185,6 +185,12 @@ pub struct Message {
     /// Only in e-discovery: the presses of its buttons.
     #[serde(default, skip_serializing_if = "is_default")]
     pub presses: Vec<Press>,
+    /// Only in e-discovery: the reports of it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub reports: Vec<Report>,
+    /// Only in e-discovery: the decisions on those.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub report_decisions: Vec<ReportDecision>,
     /// Only in `preserved/<channel>.jsonl`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub removed: Option<Box<Removed>>,
@@ -193,15 +199,81 @@ pub struct Message {
 /// How preserved evidence left the chat.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Removed {
-    /// `version` of the message, or the `vote`, `press` or `reaction` that the record's sender made on it.
+    /// `version` of the message, or `poll_result`; or the `vote`, `press`, `reaction`, `confirmation`, `pin`, `report` or `report_decision`
+    /// that the record's sender made on it.
     pub kind: String,
     /// `edited`, `deleted` or `expired`.
     pub cause: String,
     /// The ID of the person who removed it. Absent for the server.
     #[serde(default, skip_serializing_if = "is_default")]
     pub by: String,
-    /// When it was removed at the exporting site.
+    /// When it was removed.
     pub at_ms: u64,
+    /// Its message expired before the end of its period.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub early: bool,
+}
+
+/// A report of a message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Report {
+    /// The reporter's ID.
+    pub person: String,
+    /// When.
+    pub at_ms: u64,
+    /// `abuse`, `spam`, `confidential` or `other`.
+    pub reason: String,
+    /// The reporter's comment.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub text: String,
+}
+
+/// The decision on a report.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ReportDecision {
+    /// The moderator's ID.
+    pub person: String,
+    /// When.
+    pub at_ms: u64,
+    /// The message was deleted for it.
+    pub deleted: bool,
+}
+
+/// One line of `changes.jsonl`, which only e-discovery writes: an earlier name, topic or picture.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct EarlierValue {
+    /// `name`, `topic` or `picture` of a channel, or `person_name`.
+    pub kind: String,
+    /// The ID of the channel or person.
+    pub of: String,
+    /// The name or topic. A person's is the display name, followed by the username in brackets.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub text: String,
+    /// The picture.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub picture: Option<File>,
+    /// When it was replaced.
+    pub until_ms: u64,
+    /// The ID of the person who replaced it. Absent for the server.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub by: String,
+}
+
+/// One line of `coverage.jsonl`, which only e-discovery writes: how complete a conversation is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Coverage {
+    /// The channel's ID.
+    pub channel: String,
+    /// Its messages expire at this age. 0: never.
+    pub delete_after_days: u32,
+    /// What is edited, deleted or expires is preserved until this age. 0: nothing is.
+    pub preserve_days: u32,
+    /// Since when a legal hold has covered all of it, within the requested dates.
+    pub held_since_ms: Option<u64>,
+    /// Messages from before this time have expired. Only those that were preserved are in the export.
+    pub expired_before_ms: Option<u64>,
+    /// The messages that were sent from this time on have all their versions. Null: any may have been edited or deleted without a copy.
+    pub complete_from_ms: Option<u64>,
 }
 
 /// A press of a button.

@@ -48,7 +48,8 @@ pub(super) fn run(client: &AdminClient, command: &ErasureCommand, output: &Outpu
 
 fn describe(erasure: &Value) -> String {
     let (id, state) = (text(&erasure["user_id"]), text(&erasure["state"]));
-    let mut lines = vec![format!("User {id}, ordered {}: {state}. What stays:", date(&erasure["erased_ms"]))];
+    let former = erasure["former_name"].as_str().map(|name| format!(", formerly {name}")).unwrap_or_default();
+    let mut lines = vec![format!("User {id}{former}, ordered {}: {state}. What stays:", date(&erasure["erased_ms"]))];
     for one in items(&erasure["remains"]) {
         let what = serde_json::from_value(one["kind"].clone()).map_or(text(&one["kind"]), explain);
         lines.push(if one["until_ms"].is_null() {
@@ -66,13 +67,16 @@ const fn explain<'a>(kind: RemainderKind) -> &'a str {
         RemainderKind::LegalHold => "their names and held versions, until 7 days after the hold's release",
         RemainderKind::Preserved => "their names and preserved versions",
         RemainderKind::TypedNames => "names that other people typed, until those messages go",
-        RemainderKind::Answers => "votes, confirmations and button forms, until their messages go",
-        RemainderKind::AuditLog => "names in the audit log",
+        RemainderKind::Answers => "votes, confirmations, button forms, pins and reports, until their messages go",
+        RemainderKind::AuditLog => {
+            "in the audit log: names, profile fields that an admin entered, devices and network addresses"
+        }
         RemainderKind::ChangeFeed => "events in the change feed",
         RemainderKind::DisksAndBackups => {
             "old bytes on disks and in backups, until the dates in `holdfast retention scrub --status`"
         }
         RemainderKind::OtherSites => "copies at other sites, until the order has reached them",
         RemainderKind::External => "email, phones, webhooks, directories and earlier exports",
+        RemainderKind::Memberships => "the account's ID, its memberships, and the hashes by which an import skips it",
     }
 }

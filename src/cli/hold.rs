@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::admin_client::AdminClient;
 use super::output::table;
-use super::retention::{approval_hint, date, items, text};
+use super::retention::{Discarded, PREVIEW_TIMEOUT, approval_hint, date, items, text};
 use super::{CliError, Global, Output};
 
 const HOLDS: &str = "/api/v1/admin/holds";
@@ -50,8 +50,11 @@ enum HoldCommand {
         /// The ID of the hold
         id: u64,
         /// Why; shown to the approver
+        #[arg(long, required_unless_present = "dry_run")]
+        reason: Option<String>,
+        /// Only show what would be discarded
         #[arg(long)]
-        reason: String,
+        dry_run: bool,
     },
     #[command(flatten)]
     Discovery(super::discovery::DiscoveryCommand),
@@ -114,9 +117,16 @@ pub(crate) fn run(global: &Global, args: &HoldArgs, output: &Output) -> Result<(
             let hold = post(&format!("/{id}/extension"), &scope.body(&client)?)?;
             output.show(&hold, &describe(&hold))
         }
-        HoldCommand::Release { id, reason } => {
+        HoldCommand::Release { id, reason, dry_run } => {
+            let patient = AdminClient::new(&global.data).with_timeout(PREVIEW_TIMEOUT);
+            let preview = patient.request_blocking(Method::GET, &format!("{HOLDS}/{id}/release-preview"), None)?;
+            let effect =
+                format!("Seven days after its approval, the release would {}.", Discarded::describe(&preview)?);
+            if *dry_run {
+                return output.show(&preview, &effect);
+            }
             let approval = post(&format!("/{id}/release"), &json!({ "reason": reason }))?;
-            output.show(&approval, &approval_hint(&approval))
+            output.show(&approval, &format!("{effect}\n{}", approval_hint(&approval)))
         }
     }
 }

@@ -17,7 +17,7 @@ use super::{CliError, Global, Output};
 const STATUS: &str = "/api/v1/admin/retention";
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// A preview reads all messages.
-const PREVIEW_TIMEOUT: Duration = Duration::from_secs(600);
+pub(super) const PREVIEW_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// `holdfast retention …`
 #[derive(Clone, Debug, Args)]
@@ -46,6 +46,8 @@ enum RetentionCommand {
         /// The ID of the request
         id: u64,
     },
+    /// End the alarm about messages that expired early; they stay preserved
+    Acknowledge,
     /// Remove expired messages now instead of in the daily run
     Run {
         /// End a pause: the date is right, and so are the policies and holds
@@ -103,6 +105,9 @@ pub(crate) fn run(global: &Global, args: &RetentionArgs, output: &Output) -> Res
             let path = format!("/api/v1/admin/approvals/{id}/decision");
             output.show(&client.request_blocking(Method::POST, &path, Some(&json!({ "approve": true })))?, "Approved.")
         }
+        RetentionCommand::Acknowledge => {
+            show(&client.request_blocking(Method::POST, &format!("{STATUS}/acknowledgement"), None)?, output)
+        }
         RetentionCommand::Run { confirm } => {
             let (path, body) = (format!("{STATUS}/run"), json!({ "confirm": confirm }));
             let (mut status, mut progress) =
@@ -152,10 +157,49 @@ fn show(status: &Value, output: &Output) -> Result<(), CliError> {
         lines.push(format!("Channels and users stored outside their zone at {}: {count}", text(&site["site"])));
     }
     lines.extend(items(&status["outdated_sites"]).iter().map(|site| format!("Site {} must be updated.", text(site))));
+    lines.extend(unconfirmed_note(status));
+    for early in items(&status["expired_early"]) {
+        let (name, records) =
+            (text(&early[if early["name"] == "" { "channel_id" } else { "name" }]), &early["records"]);
+        lines.push(format!(
+            "Expired before the end of their period in #{name}, and preserved for e-discovery: {records}"
+        ));
+    }
     if let Ok(pause) = serde_json::from_value::<ExpiryPause>(status["paused"].clone()) {
         lines.push(format!("{}\nThe server's clock says {}.", pause.advice(), date(&status["now_ms"])));
     }
     output.show(status, &lines.join("\n"))
+}
+
+fn unconfirmed_note(status: &Value) -> Option<String> {
+    let names = Vec::from_iter(items(&status["unconfirmed_sites"]).iter().map(text));
+    (!names.is_empty()).then(|| {
+        format!(
+            "Not yet confirmed by {}. A site goes on with its earlier periods until it has the change; what it expires beyond this site's \
+             periods is preserved here. `holdfast retention` shows when it has confirmed.",
+            names.join(", ")
+        )
+    })
+}
+
+/// The preserved evidence that a change would discard.
+#[derive(serde::Deserialize)]
+pub(super) struct Discarded {
+    records: u64,
+    files: u64,
+    bytes: u64,
+    conversations: u64,
+}
+
+impl Discarded {
+    pub(super) fn describe(preview: &Value) -> Result<String, CliError> {
+        let Self { records, files, bytes, conversations } = serde_json::from_value(preview.clone())
+            .map_err(|error| CliError::usage(format!("the server's preview is incomplete: {error}")))?;
+        let [records, files, places] =
+            [(records, "preserved record"), (files, "file"), (conversations, "conversation")]
+                .map(|(count, noun)| counted(count, noun));
+        Ok(format!("discard the only copies of {records} with {files} ({}) from {places}", size_text(bytes)))
+    }
 }
 
 /// What the requester does next.
@@ -189,7 +233,10 @@ fn set(client: &AdminClient, args: &SetArgs, output: &Output) -> Result<(), CliE
         let ([messages, files, places], from) =
             (["message", "file", "conversation"].map(count), date(&preview["from_ms"]));
         let size = size_text(preview["bytes"].as_u64().unwrap_or(0));
-        format!("This shortens a period. On {from} it would remove {messages} with {files} ({size}) from {places}.")
+        let discarded = Discarded::describe(&preview["preserved"])?;
+        format!(
+            "This shortens a period. On {from} it would remove {messages} with {files} ({size}) from {places}.\nIt would {discarded}."
+        )
     } else {
         "This shortens no period, and needs no approval.".to_owned()
     };
@@ -200,27 +247,28 @@ fn set(client: &AdminClient, args: &SetArgs, output: &Output) -> Result<(), CliE
         return Err(CliError::usage(format!("{effect} Add --reason for the approver")));
     }
     let approval = client.request_blocking(Method::PUT, &path, Some(&body))?["approval"].take();
+    let status = client.request_blocking(Method::GET, STATUS, None)?;
     let done = if approval.is_null() {
-        "The policy is in effect. Any pending change of it is cancelled.".to_owned()
+        let unconfirmed = unconfirmed_note(&status).map(|note| format!("\n{note}")).unwrap_or_default();
+        format!("The policy is in effect. Any pending change of it is cancelled.{unconfirmed}")
     } else {
         format!("{effect}\n{}", approval_hint(&approval))
     };
     let overrides =
-        if ["channels", "direct"].contains(&target.as_str()) { overrides_note(client)? } else { String::new() };
+        if ["channels", "direct"].contains(&target.as_str()) { overrides_note(&status) } else { String::new() };
     output.show(&json!({ "preview": preview, "approval": approval }), &(done + &overrides))
 }
 
 /// Names the overrides, because a changed default does not reach them.
-fn overrides_note(client: &AdminClient) -> Result<String, CliError> {
-    let status = client.request_blocking(Method::GET, STATUS, None)?;
+fn overrides_note(status: &Value) -> String {
     let overrides = items(&status["policies"]).iter().filter(|policy| policy["kind"] != policy["target"]);
     let names =
         Vec::from_iter(overrides.map(|policy| text(&policy[if policy["name"] == "" { "target" } else { "name" }])));
-    Ok(if names.is_empty() {
+    if names.is_empty() {
         String::new()
     } else {
         format!("\nThese overrides keep their own periods, including pending ones: {}.", names.join(", "))
-    })
+    }
 }
 
 #[cfg(test)]

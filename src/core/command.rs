@@ -89,7 +89,8 @@ use super::ids::UserId;
 /// - 6: the fourth level of the rules; `UserGroup`; the site actions `Upgrade` and `Replace`; `Broker::options` and lists of broker URLs;
 ///   `MailSettings::unencrypted`; polls, keywords and closed conversations (tags 172 to 176, `RestoredContent::votes`);
 ///   buttons and the reach of bots (185 to 187); `BuildIndexes`; `ImportHistory`; `Security`; `Compliance`; `Retention`; `Scrub`; `Erasure`.
-/// - 7: the merge of lost history (the action `Merge` of `ImportHistory`).
+/// - 7: the merge of lost history (the action `Merge` of `ImportHistory`); the fifth rules; `Packet::extensions`; `ImportChannel::continues`;
+///   the newer kinds of evidence and actions of `Retention`.
 pub const LEVEL: u32 = 7;
 
 /// Who asked for a change.
@@ -777,7 +778,7 @@ pub struct RaiseRules {
 /// The level of commands ([`LEVEL`]) from which on a program knows each level of the rules. A rule that has to be corrected gets a
 /// new level here, and asks [`rules_in_force`](super::machine::rules_in_force): an old log goes on by the old rule, so it still
 /// leads to the same state.
-pub const RULES_SINCE: &[u32] = &[1, 4, 5, 6];
+pub const RULES_SINCE: &[u32] = &[1, 4, 5, 6, 7];
 
 /// The newest level of the rules.
 pub const RULES: u32 = RULES_SINCE.len() as u32;

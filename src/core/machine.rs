@@ -147,6 +147,7 @@ impl Machine {
         let ruled = self.run(&mut ctx, command, view);
         let ruled = ruled.and_then(|reply| crate::retention::follow(&mut ctx, view, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| Ok(crate::erasure::watch(&mut ctx, command).map(|()| reply)?));
+        let ruled = ruled.and_then(|reply| Ok(sites::extension::share(&mut ctx).map(|()| reply)?));
         let ruled = ruled.and_then(|reply| crate::assistants::questions::collect(&mut ctx, command).map(|()| reply));
         let ruled = ruled.and_then(|reply| crate::voice_calls::observe(&mut ctx).map(|()| reply));
         // Outgoing webhooks have heard of a lost history when it happened.
@@ -304,6 +305,14 @@ pub fn rules_in_force(view: &(impl View + ?Sized)) -> Result<u32, ViewError> {
 /// A failing state.
 pub fn has_fourth_rules(view: &(impl View + ?Sized)) -> Result<bool, ViewError> {
     Ok(rules_in_force(view)? >= 4)
+}
+
+/// Whether the corrections of the fifth level of the rules apply.
+///
+/// # Errors
+/// A failing state.
+pub fn has_fifth_rules(view: &(impl View + ?Sized)) -> Result<bool, ViewError> {
+    Ok(rules_in_force(view)? >= 5)
 }
 
 fn raise_rules(ctx: &mut Context<'_>, level: u32) -> Ruled<Reply> {

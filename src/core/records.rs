@@ -21,6 +21,7 @@ use super::feed::row::{Feed, FeedEvent, FeedRow};
 use super::ids::{ChannelId, InviteId, SessionId, UserId, WebhookId};
 use super::indexes::row::{IndexPage, IndexProgress};
 use super::keys::{KeyBytes, LookupHash, Part};
+use super::retention::row::{EarlyExpiry, Lineage, Removals};
 use super::retention::row::{Eviction, Floor, Hold, HoldNote, Policy, Preserved, RetentionState, Trimmed};
 use super::rows::{Addition, App, AppKey, AppRecord, Cluster, ClusterLayout, PlanContent, Rollout, Transcript};
 use super::rows::{AddressRules, Delivery, Heard, Hearing, Outgoing, Slash};
@@ -39,7 +40,8 @@ use super::rows::{Probe, ProbeV1};
 use super::scrub::row::{NodeScrub, Scrub};
 use super::security::row::{AssignedDuty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules};
 use super::sites::row::{
-    AwaitedFile, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer, SiteScope,
+    AwaitedFile, ExtensionFill, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer,
+    SiteScope,
 };
 use super::voice_calls::row::{CallSettings, LiveCall};
 
@@ -59,7 +61,9 @@ use super::voice_calls::row::{CallSettings, LiveCall};
 ///   assistants, help desks and automatic replies.
 /// - 5: copies of audit records, zone exits and the upgrade of a site; votes; button presses; the reach of bots; keywords; closed conversations;
 ///   the indexes of threads, mentions, files and cases.
-pub const FORMAT: u32 = 5;
+/// - 6: the lineage of conversations; early expiry; counts of removals; the fills of extensions. The fifth rules, which no older
+///   version accepts in a log, also write newer kinds of evidence and journal items.
+pub const FORMAT: u32 = 6;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
 /// something new. A kind that came later asks for its own format, but only where there is such a row: an older member of the pair
@@ -536,6 +540,8 @@ records! {
     156 FeedEvent(index: u64, place: u64) => FeedEvent = 1, Long, "feed_events", since 4;
     /// The first event of a message that has been changed since.
     157 FeedOriginal(channel: ChannelId, seq: u64) => FeedEvent, Long, "feed_originals", since 4;
+    /// The last fill of extensions for a peer. Under this site's own number: its request for one.
+    158 ExtensionFill(site: u64) => ExtensionFill = 1, Small, "extension_fills", since 6;
     /// An app by ID.
     160 App(id: u64) => App = 1, Long, "apps", since 4;
     /// The key of an app.
@@ -658,7 +664,7 @@ records! {
     224 HoldNote(id: u64) => HoldNote = 1, Long, "hold_notes", since 5;
     /// When it last changed at this site, in Unix milliseconds.
     225 HoldSeen(id: u64) => Reference, Small, "holds_seen", since 5;
-    /// When a held person left a conversation, in Unix milliseconds; 0 for a membership from before a restore.
+    /// When a person left a conversation, in Unix milliseconds; 0 for a membership from before a restore. Version 0.3 wrote it only for held people.
     226 HeldMember(channel: ChannelId, user: UserId) => Reference, Small, "held_members", since 5;
     /// Evidence that has left the chat.
     227 Preserved(channel: ChannelId, slot: u64) => Preserved = 1, Long, "preserved", since 5;
@@ -707,9 +713,17 @@ records! {
     249 CallSettings => CallSettings = 1, Small, "call_settings", since 5;
     /// A call in progress, by its message.
     250 LiveCall(channel: ChannelId, message: u64) => LiveCall = 1, Long, "live_calls", since 5;
+    /// What a conversation was created as, and whose history it holds.
+    251 Lineage(channel: ChannelId) => Lineage = 1, Long, "lineages", since 6;
+    /// Messages of a channel have expired before the end of their period at this site.
+    252 EarlyExpiry(channel: ChannelId) => EarlyExpiry = 1, Small, "early_expiries", since 6;
+    /// What has been removed under the policy of a target, and is not yet in the audit log.
+    253 Removals(target: u64) => Removals = 1, Small, "removals", since 6;
+    /// The log index from which the edit history of a channel, or with 0 of all channels, has to be preserved for other sites.
+    254 EvidenceDue(scope: u64) => Reference, Small, "evidence_due", since 6;
     /// Only in tests: a row that has got a second version.
     #[cfg(any(test, feature = "test-support"))]
-    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 5;
+    255 Probe(id: u64) => Probe = 2 from ProbeV1, Small, "probes", since 6;
 }
 
 impl Key {

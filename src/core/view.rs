@@ -128,7 +128,7 @@ impl<'a> Changes<'a> {
     }
 
     /// From now on, scans see the writes too.
-    pub(crate) const fn scan_own_writes(&mut self) {
+    pub const fn scan_own_writes(&mut self) {
         self.scans_writes = true;
     }
 

@@ -44,6 +44,9 @@ const OUTWARD: &[(&str, Start)] = &[
     ("outgoing_webhooks", |app| outgoing::keep(app.app.clone()).boxed()),
     ("directory_sync", |app| app.directories.keep(&app.group).boxed()),
     ("email", |app| app.mailer.keep(&app.node, || app.notifier(None)).boxed()),
+    ("approval_email", |app| {
+        holdfast_services::notifications::approvers::keep(&app.node, || app.notifier(None)).boxed()
+    }),
     ("syslog", |app| app.syslog.keep(&app.node).boxed()),
     ("change_feed", |app| holdfast_admin::feed::keep(app).boxed()),
     ("site_takeover", |app| holdfast_admin::takeover::keep(app).boxed()),

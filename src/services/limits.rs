@@ -401,3 +401,7 @@ pub const BOT_NOTED_MS: u64 = 3_600_000;
 
 /// Milliseconds that a download waits for a file from another site. A browser has only six connections.
 pub const SITE_FILE_WAIT_MS: u64 = 3_000;
+/// How often the leading node looks for approval requests whose approvers have had no email.
+pub(crate) const APPROVAL_MAIL_POLL_SECONDS: u64 = 3;
+/// The pause after such an email was not taken.
+pub(crate) const APPROVAL_MAIL_RETRY_SECONDS: u64 = 300;

@@ -23,7 +23,7 @@ use ring::signature::{ED25519, UnparsedPublicKey};
 use crate::keys::Keyring;
 use crate::limits::{SEALED_BYTES_MAX, UNPACKED_BYTES_MAX};
 
-/// The level of packets. It rises with every new kind of cell and every new field of a value.
+/// The level of packets. It rises with every new kind of cell and every new field of a value, but not with a new sort of extension.
 pub const LEVEL: u8 = 1;
 const MAGIC: &[u8; 4] = b"HFSP";
 const ZSTD_LEVEL: i32 = 1;
@@ -162,7 +162,16 @@ pub fn open(keyring: &Keyring, sealed: &[u8]) -> Result<Frame, Rejection> {
     // Fields that are always written may have been left out, and the log has to take them.
     require(frame.encoded_len() <= UNPACKED_BYTES_MAX, R::TooLarge)?;
     require(
-        frame.packet.iter().flat_map(|packet| &packet.facts).all(|fact| Kind::is_valid(fact.name.kind)),
+        frame
+            .packet
+            .iter()
+            .flat_map(|packet| &packet.facts)
+            .all(|fact| Kind::is_valid(fact.name.kind) && fact.name.kind() != Kind::Extension)
+            && frame
+                .packet
+                .iter()
+                .flat_map(|packet| &packet.extensions)
+                .all(|fact| fact.name.kind() == Kind::Extension),
         R::TooNew,
     )?;
     Ok(frame)

@@ -188,6 +188,7 @@ impl Sites {
         let judged = self.blocking(move |this| {
             let (own, view) = (this.open_to(site)?, this.view());
             let fit = receive::fit(view, &own, &*sites::peer(view, site)?, &packet)?;
+            sites::extension::drop_unusable(view, &mut packet)?;
             receive::drop_equal_digests(view, site, &mut packet)?;
             Ok((fit, receive::matters(view, &own, site, &packet, now_ms())?.then_some(packet)))
         });

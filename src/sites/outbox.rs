@@ -60,7 +60,13 @@ impl Sites {
                 packet.receipt.files = requests;
                 let offers = offers_up_to
                     .iter()
-                    .flat_map(|bytes| packet.facts.iter().flat_map(|fact| sites::files::offers(fact, *bytes)))
+                    .flat_map(|bytes| {
+                        packet
+                            .facts
+                            .iter()
+                            .chain(&packet.extensions)
+                            .flat_map(|fact| sites::files::offers(fact, *bytes))
+                    })
                     .collect();
                 Ok(Some((
                     next,

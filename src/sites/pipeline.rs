@@ -30,9 +30,11 @@ impl Pipeline {
     }
 
     /// A packet that continues the last one needs no check before the log, because its rule checks it anyway.
-    pub(crate) async fn apply(&mut self, sites: &Sites, site: u32, packet: Packet) -> Result<()> {
+    pub(crate) async fn apply(&mut self, sites: &Sites, site: u32, mut packet: Packet) -> Result<()> {
+        holdfast_core::sites::extension::drop_unusable(sites.view(), &mut packet)?;
+        let is_empty = packet.facts.is_empty() && packet.extensions.is_empty();
         let (upto, continues) = (packet.upto, self.upto.take().is_some_and(|last| packet.after == Some(last)));
-        if !continues || upto.covers(upto.head.index) || packet.facts.is_empty() || !packet.digests.is_empty() {
+        if !continues || upto.covers(upto.head.index) || is_empty || !packet.digests.is_empty() {
             self.wait_until(0).await?;
             self.upto = (sites.apply(site, packet).await? == Fit::Next).then_some(upto);
             return Ok(());

@@ -136,7 +136,7 @@ impl Sites {
     pub(crate) async fn apply_frame(&self, frame: Frame) -> Result<Imported> {
         let mut imported = Imported { site: frame.sender, fit: Fit::Next, facts: 0, completed_file: false };
         if let Some(packet) = frame.packet {
-            let facts = packet.facts.len();
+            let facts = packet.facts.len() + packet.extensions.len();
             imported.fit = self.apply(frame.sender, packet).await?;
             imported.facts = if imported.fit == Fit::Next { facts } else { 0 };
         }

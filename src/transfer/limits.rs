@@ -20,3 +20,7 @@ pub const DISCOVERY_PAGE_BYTES: usize = 512 << 10;
 pub const EXPORT_NICE: i32 = 10;
 /// Attempts, one per second, to log the end of an export: enough for a cluster to elect a leader.
 pub const EXPORT_FINISH_ATTEMPTS: u32 = 30;
+/// Characters of a quoted message that a page of an e-discovery export repeats.
+pub const DISCOVERY_QUOTE_CHARS: usize = 120;
+/// Bytes of an attachment's name in such an export, so that its whole path fits the 260 characters of Windows.
+pub const DISCOVERY_FILE_NAME_BYTES: usize = 150;

@@ -667,8 +667,9 @@ fn indexes_agree(node: &Node, state: &State) {
         // `polls::check` has the first, and the second is a number of messages.
         _ if matches!(key, Key::VoteOrder(..) | Key::ClosedConversation(..)) => None,
         _ if matches!(key, Key::ImportSite | Key::LastUse(_) | Key::ErasureTask(..) | Key::LastRemoval) => None,
-        // These two are log positions, not entries of an index.
-        Value::Reference(row) if !matches!(key, Key::FilePurge | Key::SyslogDelivered) => Some((*key, row.id)),
+        // These are log positions and a time, not entries of an index.
+        _ if matches!(key, Key::FilePurge | Key::SyslogDelivered | Key::HeldMember(..)) => None,
+        Value::Reference(row) => Some((*key, row.id)),
         _ => None,
     };
     assert_eq!(node.view.iter().filter_map(reference).collect::<BTreeMap<_, _>>(), expected);

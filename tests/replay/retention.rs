@@ -4,7 +4,7 @@ use holdfast::core::command::{Command, FilePlace};
 use holdfast::core::compliance::commands::{Action as Approval, ApprovalRequest};
 use holdfast::core::compliance::terms::Terms;
 use holdfast::core::retention::commands::{
-    Action, Evidence, Expire, ExpiredMessage, Finish, HoldOrder, Keys, PolicyChange, RaiseFloor,
+    Action, Continuation, Evidence, Expire, ExpiredMessage, Finish, HoldOrder, Keys, PolicyChange, RaiseFloor,
 };
 use holdfast::core::retention::manifest::{Manifest, ManifestEntry};
 use holdfast::core::retention::row::{Floor, Hold, HoldNote, RetentionPeriods};
@@ -14,7 +14,7 @@ pub(crate) fn sample() -> Command {
 }
 
 /// The other actions, with their names in the fixture.
-pub(crate) fn actions(id: u64) -> [(&'static str, Command); 15] {
+pub(crate) fn actions(id: u64) -> [(&'static str, Command); 19] {
     let change =
         PolicyChange { target: id, periods: Some(RetentionPeriods { delete_after_days: 90, preserve_days: 400 }) };
     let (scope, note) =
@@ -50,6 +50,10 @@ pub(crate) fn actions(id: u64) -> [(&'static str, Command); 15] {
         ),
         ("retention_write_off", Action::WriteOff(FilePlace { of: id, seq: 3, hash: vec![0xb3; 32].into() }).into()),
         ("retention_evict", Action::Evict(id).into()),
-        ("retention_reinstate", Action::Reinstate(Manifest { entries: vec![entry] }).into()),
+        ("retention_reinstate", Action::Reinstate(Manifest { entries: vec![entry], ..Manifest::default() }).into()),
+        ("retention_report", Action::Report(id).into()),
+        ("retention_collected", Action::Collected(Finish { scope: id, index: 4 }).into()),
+        ("retention_continue", Action::Continue(Continuation { archive: id, channel: id }).into()),
+        ("retention_acknowledge", Action::Acknowledge(()).into()),
     ]
 }

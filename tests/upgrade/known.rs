@@ -224,7 +224,7 @@ const ACTS: Known = &[
             "history.import_finish",
         ],
     ),
-    ("0.4", &["history.merge", "history.merge_finish"]),
+    ("0.4", &["history.merge", "history.merge_finish", "retention.acknowledge", "retention.run"]),
 ];
 
 /// Acts that have a name although nothing writes them yet.

@@ -27,7 +27,8 @@ pub(crate) enum FindingLevel {
 /// `removed_from_pair`, `pair_made_anew`, `cluster_read_only` \[the silent nodes\], `cluster_refused`,
 /// `cluster_split` \[the other cluster's nodes\], `cluster_files_lost`,
 /// `site_cloned` \[the site\], `sites_differ` \[the site\], `no_owner`, `site_paused`,
-/// `backup_last_copy` \[the target\], `hold_lost`, `backups_vanished` \[the target\],
+/// `backup_last_copy` \[the target\], `hold_lost`, `retention_list_unapplied` \[the target\], `expired_early` \[IDs of channels\],
+/// `backups_vanished` \[the target\],
 /// `virtual_ip_down` \[the node\],
 /// `log_damaged` \[files\], `files_missing` \[files\], `task_failing` \[tasks\], `certificate_expired`, `ca_certificate_expired`.
 ///
@@ -50,13 +51,15 @@ pub(crate) enum FindingLevel {
 /// `mail_failing`, `mail_refused` \[people\], `no_backups`, `backups_paused`, `backup_pending`, `backups_on_data_disk` \[targets\],
 /// `backup_files_missing` \[the target\], `restore_bot_tokens` \[bots\], `restore_phones` \[people\], `restore_certificate`, `restore_standby`,
 /// `other_certificate_ends` \[uses and dates\], `connections_high`, `config_warnings` \[the warnings\],
-/// `expiry_paused` \[the reason\], `expiry_late`, `erasure_late`, `holds_without_backup`, `outside_zone_late` \[IDs of channels and users\],
+/// `expiry_paused` \[the reason\], `expiry_late`, `erasure_late`, `holds_without_backup`, `evidence_not_replicated` \[the sites\],
+/// `outside_zone_late` \[IDs of channels and users\],
 /// `calls_port` \[the address\],
 /// `syslog_failing` \[the host\], `feed_behind`, `integrations_paused` \[bots and webhooks\], `knowledge_paused` \[assistants and help desks\].
 ///
 /// Info: `switching_over`, `catching_up` \[the standby\], `copying_files`, `restoring`, `proposing_again`, `no_standby`,
 /// `cluster_syncing` \[nodes\], `cluster_changing`, `cluster_node_drained` \[the nodes\], `site_catching_up`, `site_restored`,
-/// `site_files_lost` \[the site\], `update_not_finalised`, `folders_set_aside` \[their paths\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
+/// `site_files_lost` \[the site\], `update_not_finalised`, `shorter_period_pending`,
+/// `folders_set_aside` \[their paths\], `records_set_aside`, `state_rebuilt`, `write_cut_off`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FindingCode {
@@ -76,6 +79,10 @@ pub enum FindingCode {
     BackupLastCopy,
     /// A legal hold that was placed earlier is missing, as after a rollback.
     HoldLost,
+    /// A backup target lists holds or erasures that this server has lost and cannot apply.
+    RetentionListUnapplied,
+    /// Messages expired before the end of their period, and are kept only as evidence.
+    ExpiredEarly,
     /// Backups that retention keeps are gone from a target.
     BackupsVanished,
     /// Nobody can write, as no node is active.
@@ -280,6 +287,8 @@ pub enum FindingCode {
     ErasureLate,
     /// Preserved evidence has no backup.
     HoldsWithoutBackup,
+    /// Another trusted site runs a version that takes no preserved evidence.
+    EvidenceNotReplicated,
     /// Data outside this site's zone has not been erased in time.
     OutsideZoneLate,
     /// The syslog server does not take the audit log.
@@ -322,6 +331,8 @@ pub enum FindingCode {
     NoStandby,
     /// New features wait until the last update is accepted.
     UpdateNotFinalised,
+    /// An approved shorter retention period is about to take effect.
+    ShorterPeriodPending,
     /// Restores, upgrades or repairs have left folders that nothing deletes.
     FoldersSetAside,
 
@@ -375,6 +386,7 @@ impl FindingCode {
             "backup_files_missing" => Self::BackupFilesMissing,
             "backup_last_copy" => Self::BackupLastCopy,
             "hold_lost" => Self::HoldLost,
+            "retention_list_unapplied" => Self::RetentionListUnapplied,
             "backups_vanished" => Self::BackupsVanished,
             "backup_other_history" => Self::BackupOtherHistory,
             "repository_foreign" => Self::RepositoryForeign,

@@ -2,7 +2,7 @@
 //! carrier and through any relay, so an answer proves that they have arrived, if their zone includes every relay.
 
 use std::ops::RangeInclusive;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use data_encoding::HEXLOWER;
 use holdfast_api::ApiError;
@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::Answer;
+use super::evidence::Baseline;
 use crate::AdminState;
 use crate::check::Check;
 use crate::check::CheckResult::{Fail, Pass};
@@ -49,7 +50,8 @@ pub(crate) struct SiteDrillReport {
     /// No check has failed.
     pub(crate) good: bool,
     /// `sync`, `people`, `channels` and `links`. If the target has answered, also `files`, `certificates`, `directory`, `alarms`, `clock`,
-    /// `email`, and one for each other local function that this site uses.
+    /// `email`, and one for each other local function that this site uses. `evidence` if there is a hold or preserved evidence, and `import`
+    /// while one is unfinished.
     checks: Vec<Check>,
     /// The Ed25519 public key of the site that ran it, in hex.
     signer: String,
@@ -72,7 +74,10 @@ impl SiteDrillReport {
 pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillReport, ApiError> {
     let (view, number, started_ms) = (app.node.projection(), target.number, now_ms());
     let head = app.sites.own()?.head.index;
-    let (own, answer) = (takeover::info(view, app.sites.own()?.number)?, ask(app, number).await?);
+    let own = takeover::info(view, app.sites.own()?.number)?;
+    let request = started_ms.max(profile::read::<u64>(view, Kind::DrillRequest, own.number, number)? + 1);
+    let evidence = Baseline::read(app, number, request).await?;
+    let answer = ask(app, (number, request), SITE_DRILL_WAIT + 3 * evidence.took).await?;
     let asked_ms = started_ms..=now_ms();
     let failure = |code, detail| Check::new("sync", Fail, detail).about([code]);
     let mut checks = vec![match &answer {
@@ -92,7 +97,9 @@ pub(crate) async fn run(app: &AdminState, target: SiteInfo) -> Result<SiteDrillR
     checks.extend(app.look(move |app| coverage(app, number)).await?);
     let links_down = answer.as_ref().map_or(0, |answer| answer.links_down);
     checks.push(functions::links(view, &target.name, cut_off(view, &app.sites.own()?, number, links_down)?)?);
-    if let Some(answer) = answer {
+    checks.extend(functions::unfinished_import(view)?);
+    if let Some(mut answer) = answer {
+        checks.extend(evidence.check(app, number, answer.evidence.take()).await?);
         checks.extend(judge(answer, &functions::inventory(app)?, &target.name, asked_ms));
     }
     let mut report = SiteDrillReport {
@@ -171,11 +178,10 @@ fn cut_off(view: &dyn View, own: &sites::row::Site, target: u32, links_down: u64
     Ok(zones.chain([gone]).fold(0, |mask, without| mask | lost(without)))
 }
 
-async fn ask(app: &AdminState, target: u32) -> Result<Option<Answer>, ApiError> {
+async fn ask(app: &AdminState, (target, request): (u32, u64), patience: Duration) -> Result<Option<Answer>, ApiError> {
     let (view, own, started) = (app.node.projection(), app.sites.own()?.number, Instant::now());
-    let request = now_ms().max(profile::read::<u64>(view, Kind::DrillRequest, own, target)? + 1);
     app.sites.propose(profile::action(Kind::DrillRequest, target, &request)).await?;
-    while started.elapsed() < SITE_DRILL_WAIT {
+    while started.elapsed() < patience {
         tokio::time::sleep(TICK).await;
         let answer: Answer = profile::read(view, Kind::DrillAnswer, target, own)?;
         if answer.request >= request {

@@ -1,10 +1,13 @@
 //! What a site tells the others so that they can take over from it, and it from them: its profile, and its answers to drills.
 
 pub(crate) mod drill;
+mod evidence;
 mod readiness;
 
 use holdfast_api::ApiError;
 use holdfast_base::address::WebAddress;
+use holdfast_core::compliance::approvals;
+use holdfast_core::sites::extension::{comparison::EvidenceSummary, fills};
 use holdfast_core::sites::local::Inventory;
 use holdfast_core::sites::name::Kind;
 use holdfast_core::sites::profile::{self, Profile};
@@ -34,6 +37,8 @@ struct Answer {
     now_ms: u64,
     /// The mask of the sites to which its link is down.
     links_down: u64,
+    /// The evidence that it has in common zones. Only a site that takes evidence from others sends it.
+    evidence: Option<EvidenceSummary>,
 }
 
 /// Runs until it is dropped.
@@ -71,7 +76,21 @@ async fn publish_profile(app: &AdminState, site: &Site) -> Result<(), ApiError> 
     let (archives, archives_private) = (annexes && feed.settings.on, feed.settings.private);
     let scrub = holdfast_compliance::scrub::site_report(&app.app)?;
     let retention = sites::retention::report(view, holdfast_base::clock::now_ms())?;
-    let current = Profile { addresses, links, archives_private, archives, annexes, functions, scrub, retention };
+    let extensions = fills::request(view, site)?;
+    let open = approvals::latest(view)?.iter().filter(|row| row.is_open(holdfast_base::clock::now_ms())).count() as u64;
+    let open_approvals = (open > 0).then_some(open);
+    let current = Profile {
+        addresses,
+        links,
+        archives_private,
+        archives,
+        annexes,
+        functions,
+        scrub,
+        retention,
+        extensions,
+        open_approvals,
+    };
     if profile::of(view, site.number)? != current {
         app.sites.propose(profile::action(Kind::SiteProfile, 0, &current)).await?;
     }

@@ -19,7 +19,9 @@ pub(super) async fn answer(app: &AdminState, peer: u32, request: u64) -> Result<
     let (site, view) = (app.sites.own()?, app.node.projection());
     let findings = Overview::of(app, None).await?.findings;
     let (files, directory) = tokio::try_join!(files(app, &findings), directory(app))?;
-    let mut links_down = 0;
+    // The asking site allows for the time of this scan.
+    let evidence = super::evidence::summary(app, peer, request).await?;
+    let (mut links_down, now_ms) = (0, now_ms());
     for number in sites::numbers(site.peers()) {
         let is_down = sites::peer(view, number)?.fault.as_ref().is_some_and(|fault| fault.code == "site_unreachable");
         links_down |= if is_down { sites::bit(number) } else { 0 };
@@ -36,7 +38,8 @@ pub(super) async fn answer(app: &AdminState, peer: u32, request: u64) -> Result<
             alarms(&findings),
         ],
         functions: Some(super::functions::inventory(app)?),
-        now_ms: now_ms(),
+        now_ms,
+        evidence,
     })
 }
 

@@ -56,6 +56,7 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/figures", Overview(System)),
     ("/admin/files", Normal(System)),
     ("/admin/holds", Normal(Compliance)),
+    ("/admin/holds/{hold_id}/release-preview", Common),
     ("/admin/import", Sensitive(System)),
     ("/admin/import/upload", Normal(System)),
     ("/admin/log/check", Common),

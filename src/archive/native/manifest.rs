@@ -91,6 +91,12 @@ pub struct Approval {
     pub approved_by: Party,
     /// When.
     pub approved_ms: u64,
+    /// How the approver's account was created: `admin`, `operator`, `setup`, `invitation`, `directory` or `unknown`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub approver_created_through: String,
+    /// The admin who created it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approver_created_by: Option<Party>,
 }
 
 /// Another site, whose latest changes may be absent.
@@ -128,4 +134,10 @@ pub struct Missing {
     pub channels: BTreeSet<String>,
     /// The BLAKE3 of file contents that were unavailable or damaged.
     pub files: BTreeSet<String>,
+    /// By channel ID: the time before which its messages have expired.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub expired_before_ms: BTreeMap<String, u64>,
+    /// Only in e-discovery: the names of the sites that are lost, or do not send their preserved versions to this one.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub sites: BTreeSet<String>,
 }

@@ -5,14 +5,24 @@ use utoipa::OpenApi;
 
 use super::signature::Signature;
 use super::{Manifest, VERSION};
-use crate::model::{Channel, MembershipChange, Message, Person};
+use crate::model::{Channel, Coverage, EarlierValue, MembershipChange, Message, Person};
 
 #[derive(OpenApi)]
-#[openapi(components(schemas(Manifest, Signature, Person, Channel, Message, MembershipChange)))]
+#[openapi(components(schemas(
+    Manifest,
+    Signature,
+    Person,
+    Channel,
+    Message,
+    MembershipChange,
+    EarlierValue,
+    Coverage
+)))]
 struct Records;
 
 pub(super) fn document() -> String {
-    let records = ["Manifest", "Signature", "Person", "Channel", "Message", "MembershipChange"];
+    let records =
+        ["Manifest", "Signature", "Person", "Channel", "Message", "MembershipChange", "EarlierValue", "Coverage"];
     let schema = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": format!("Holdfast export, version {VERSION}"),

@@ -6,13 +6,21 @@ use std::io::ErrorKind;
 
 use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::command::Command;
+use holdfast_core::ids::ChannelId;
+use holdfast_core::keys::Key;
+use holdfast_core::limits::DAY_MS;
 use holdfast_core::refusal::{RefusalCode, RuleError};
 use holdfast_core::retention::commands::Action;
-use holdfast_core::retention::{jobs, manifest};
-use holdfast_core::view::{View, ViewError};
+use holdfast_core::retention::manifest::{self, ManifestEntry};
+use holdfast_core::retention::policy::Chain;
+use holdfast_core::retention::row::Floor;
+use holdfast_core::retention::{floor, jobs};
+use holdfast_core::rows::Value;
+use holdfast_core::security::{duties, row::Duty};
+use holdfast_core::view::{Changes, View, ViewError};
 
 use super::first_run::FirstRun;
-use super::removals::Listed;
+use super::removals::{Listed, counted};
 use super::{Plan, RestoreError, RestoreOptions};
 use crate::BackupError;
 use crate::retention_list::{self, RetentionList};
@@ -76,9 +84,67 @@ impl Lists {
             list.leave_out(&doubtful);
             unproven.extend(doubtful);
         }
+        self.drop_impossible_floors(restored)?;
+        self.drop_vacant_separation(restored)?;
         if !unproven.is_empty() {
             let ids = Vec::from_iter(unproven.iter().map(u64::to_string)).join(", ");
             self.warnings.push(format!("These users or conversations were created while the log's clock was ahead, so the retention list may mean others with the same IDs: {ids}. Their erasures, expiry, policies and duties from after the restored moment are not applied: check them before users sign in."));
+        }
+        Ok(())
+    }
+
+    /// Leaves out the expiry that only a wrong clock can explain. A site keeps it, because its peers would send it again; it preserves
+    /// those messages instead.
+    fn drop_impossible_floors(&mut self, restored: &dyn View) -> Result<(), ViewError> {
+        if holdfast_core::sites::own(restored)?.is_some() {
+            return Ok(());
+        }
+        let (mut listed, mut dropped) = (Changes::new(restored), BTreeSet::new());
+        for (key, row) in self.lists.iter().flat_map(|list| &list.manifest.entries).filter_map(ManifestEntry::row) {
+            if matches!(key, Key::Policy(_)) {
+                listed.put(key, row)?;
+            }
+        }
+        for list in &mut self.lists {
+            for entry in std::mem::take(&mut list.manifest.entries) {
+                match entry.row() {
+                    Some((Key::Floor(channel), Value::Floor(floor)))
+                        if is_impossible([restored, &listed], channel, &floor)? =>
+                    {
+                        dropped.extend(restored.get(&Key::Channel(channel))?.map(|_| channel));
+                    }
+                    _ => list.manifest.entries.push(entry),
+                }
+            }
+        }
+        self.warnings.extend((!dropped.is_empty()).then(|| {
+            format!(
+                "In {}, messages had expired before the end of their period by this machine's date, so a clock was wrong. They are restored. Check the date before you resume expiry.",
+                counted(dropped.len() as u64, "conversation")
+            )
+        }));
+        Ok(())
+    }
+
+    /// Separation without a holder of each duty would lock every admin out.
+    fn drop_vacant_separation(&mut self, restored: &dyn View) -> Result<(), ViewError> {
+        let (mut listed, mut is_listed, mut has_security) = (Changes::new(restored), false, false);
+        for (key, row) in self.lists.iter().flat_map(|list| &list.manifest.entries).filter_map(ManifestEntry::row) {
+            is_listed |= key == Key::Separation;
+            if let Key::Duty(user) = key {
+                listed.put(key, row)?;
+                has_security |= duties::of(&listed, user)? == Some(Duty::Security);
+            }
+        }
+        if is_listed
+            && !has_security
+            && !duties::is_separated(restored)?
+            && holdfast_core::sites::own(restored)?.is_none()
+        {
+            for list in &mut self.lists {
+                list.manifest.entries.retain(|entry| Key::decode(&entry.key) != Some(Key::Separation));
+            }
+            self.warnings.push("The separation of duties is off, because the backup has no account of a security officer. Assign the duties, and turn it on again.".to_owned());
         }
         Ok(())
     }
@@ -101,6 +167,17 @@ impl Lists {
         commands.extend(self.is_incomplete.then(|| Action::Reinstate(manifest::Manifest::default()).into()));
         Ok(commands)
     }
+}
+
+/// Whether a floor is later than any policy since the restored moment allows today.
+fn is_impossible([restored, listed]: [&dyn View; 2], channel: ChannelId, floor: &Floor) -> Result<bool, ViewError> {
+    let (now_ms, old, new) =
+        (holdfast_base::clock::now_ms(), Chain::of(restored, channel.0)?, Chain::of(listed, channel.0)?);
+    // Between two different policies there may have been any other.
+    let known =
+        [0, now_ms, u64::MAX].map(|at_ms| new.at(at_ms).cutoff_ms(now_ms)).into_iter().max().filter(|ms| *ms > 0);
+    let latest_ms = known.filter(|_| old.changed_ms() == new.changed_ms()).unwrap_or(now_ms - DAY_MS);
+    Ok(floor.before_ms > latest_ms + DAY_MS && floor.before_ms > floor::of(restored, channel)?.before_ms)
 }
 
 /// The newest readable list of the repository, or of an unconfirmed restore. Notes why a newer one is `unusable`.

@@ -1,6 +1,7 @@
 //! The list of policies, floors, holds and erased users, which outlives a restore to an earlier time. A repository has it signed in
 //! `retention/`, and a data directory in `backup/retention-list`. Must never accept a list of another signer or installation.
 
+mod lost;
 mod subjects;
 
 use std::io::{self, Read as _};
@@ -145,6 +146,11 @@ impl RetentionList {
         let parts = Manifest::decode(&content[..]).and_then(|manifest| Ok((manifest, Subjects::decode(&content[..])?)));
         let (manifest, subjects) = parts.map_err(|error| unusable(path, &error))?;
         Ok(Self { origin, manifest, subjects })
+    }
+
+    /// Where the list at a path was read, which needs no key.
+    pub(crate) fn origin_of(place: &dyn Place, path: &str, fingerprint: &str) -> Result<Origin, BackupError> {
+        Ok(Sealed::fetch(place, path, fingerprint)?.origin)
     }
 
     /// Stores it, unless the repository's newest list is intact and the same or later.

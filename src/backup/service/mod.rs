@@ -19,6 +19,7 @@ mod inventory;
 mod jobs;
 mod look;
 mod lost;
+mod lost_lists;
 mod mounted;
 mod others;
 mod preview;

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_core::keys::Key;
-use holdfast_core::retention::manifest;
+use holdfast_core::retention::{self, manifest};
 use holdfast_core::rows::{BackupTarget, Reference};
 use holdfast_core::view::{ViewError, ViewExt as _};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+use super::alarms::Alarm;
+use super::lost_lists::Standing;
 use super::{BackupService, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
@@ -20,7 +22,7 @@ use crate::retention_list::{Origin, RetentionList, Subjects, folder, local_path}
 /// What this node has stored.
 #[derive(Default)]
 pub(super) struct Lists {
-    /// `None` while retention, holds and erasure are unused.
+    /// `None` until the state has been read.
     current: Mutex<Option<Arc<RetentionList>>>,
     /// By target.
     attempts: Mutex<BTreeMap<String, Attempt>>,
@@ -32,6 +34,10 @@ struct Attempt {
     unconfirmed: Option<u64>,
     failed: Option<Instant>,
     is_running: bool,
+    /// The epoch of the state and whether this node led, when the target's list was compared with it.
+    role: (u64, bool),
+    /// The target's list may have holds or erasures that the state lacks, so it stays.
+    is_unapplied: bool,
 }
 
 impl BackupService {
@@ -55,9 +61,7 @@ impl BackupService {
         let (options, mut current) = (&self.0.options, self.0.lists.current.lock());
         let view = options.node.projection();
         let (applied, manifest) = (view.applied(), manifest::read(view)?);
-        if current.is_none() && manifest.is_empty() && !local_path(&options.data).exists() {
-            return Ok(true);
-        }
+        let is_unused = manifest.is_empty() && !local_path(&options.data).exists();
         let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
         let origin = Origin { cluster: options.cluster.to_vec(), restore, epoch: applied.epoch, index: applied.index };
         current.take_if(|list| list.manifest != manifest);
@@ -68,7 +72,8 @@ impl BackupService {
                 current.insert(Arc::new(RetentionList { origin, manifest, subjects }))
             }
         };
-        Ok(RetentionList::read_local(&options.data).is_ok_and(|local| local == **list)
+        Ok(is_unused
+            || RetentionList::read_local(&options.data).is_ok_and(|local| local == **list)
             || list.write_local(&options.data).is_ok())
     }
 
@@ -85,10 +90,16 @@ impl BackupService {
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
         let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= BACKUP_RETRY_SECONDS);
+        let (role, is_unapplied) = (self.role(), last.is_some_and(|last| last.is_unapplied));
+        let is_paused =
+            || retention::state(self.0.options.node.projection()).ok().flatten().is_some_and(|state| state.restored);
+        let is_due = is_retry_due || is_unapplied && role.1 && !is_paused();
         if last.is_none_or(|last| {
-            !last.is_running && (is_retry_due || !Arc::ptr_eq(&last.list, &list) || last.unconfirmed != unconfirmed)
+            !last.is_running
+                && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
         }) {
-            attempts.insert(target.name.clone(), Attempt { list: list.clone(), unconfirmed, failed, is_running: true });
+            let attempt = Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, is_unapplied };
+            attempts.insert(target.name.clone(), attempt);
             let (service, target) = (self.clone(), target.clone());
             tokio::task::spawn_blocking(move || {
                 service.store_list(&target, (list, unconfirmed), &CancellationToken::new())
@@ -109,7 +120,8 @@ impl BackupService {
         (list, unconfirmed): (Arc<RetentionList>, Option<u64>),
         cancel: &CancellationToken,
     ) {
-        let store = || -> Result<(), Box<dyn std::error::Error>> {
+        let (role, was_unapplied) = (self.role(), self.is_list_unapplied(&target.name));
+        let store = || -> Result<Standing, Box<dyn std::error::Error>> {
             let settings = self.settings()?;
             let recipients: Vec<Recipient> =
                 settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
@@ -119,17 +131,49 @@ impl BackupService {
             let signer = Signer::from_pkcs8(&settings.signing_key.unwrap_or_default().bytes)?;
             mounted::check(target, &self.scratch(&target.name))?;
             let repository = look::open(target, &self.0.options.data, cancel)?;
-            Ok(list.store((&repository, &folder(unconfirmed)), &signer, &recipients)?)
+            let folder = folder(unconfirmed);
+            let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), was_unapplied)?;
+            if standing == Standing::Covered {
+                list.store((&repository, &folder), &signer, &recipients)?;
+            }
+            Ok(standing)
         };
         let stored = store()
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
-        let attempt = Attempt { list, unconfirmed, failed: stored.is_err().then(Instant::now), is_running: false };
+        let is_unapplied = stored.as_ref().map_or(was_unapplied, |standing| *standing == Standing::Unapplied);
+        let failed = stored.is_err().then(Instant::now);
+        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
+    }
+
+    fn role(&self) -> (u64, bool) {
+        (self.0.options.node.projection().applied().epoch, self.0.options.node.leads())
+    }
+
+    fn is_list_unapplied(&self, target: &str) -> bool {
+        self.0.lists.attempts.lock().get(target).is_some_and(|attempt| attempt.is_unapplied)
+    }
+
+    /// The alarms about lists that this node cannot apply.
+    pub(super) fn list_alarms(&self, targets: &[BackupTarget]) -> Vec<Alarm> {
+        let unapplied = targets.iter().filter(|target| target.enabled && self.is_list_unapplied(&target.name));
+        let alarm = |target: &BackupTarget| Alarm {
+            code: "retention_list_unapplied",
+            target: Some(target.name.clone()),
+            text: format!(
+                "{} has a list of legal holds and erasures from a history that this server has lost, and it could not be applied",
+                target.name
+            ),
+            action: "let the active node reach the target and, if backups are encrypted, name the private key in [backup] drill_key and restart it. \
+                     Without the key, repeat the latest holds and erasures by hand, then run `holdfast retention run --confirm`",
+        };
+        unapplied.map(alarm).collect()
     }
 
     /// Whether the last attempt of this node to store the list on a target failed.
     #[must_use]
     pub fn is_list_failing(&self, target: &str) -> bool {
-        self.0.lists.attempts.lock().get(target).is_some_and(|attempt| attempt.failed.is_some())
+        let attempts = self.0.lists.attempts.lock();
+        attempts.get(target).is_some_and(|attempt| attempt.failed.is_some() && !attempt.list.manifest.is_empty())
     }
 }

@@ -159,6 +159,7 @@ impl BackupService {
             drill_key: key.map(|path| read_identities(path).map(|_| ()).map_err(|error| error.to_string())),
         };
         let mut found = alarms::alarms(&facts, now);
+        found.extend(self.list_alarms(&settings.targets));
         for alarm in found.iter_mut().filter(|alarm| matches!(alarm.code, "target_unreachable" | "backup_too_old")) {
             let stand_in = alarm.target.as_ref().and_then(|target| self.stand_in_for(target));
             if let Some(node) = stand_in.filter(|node| *node != self.0.options.member) {

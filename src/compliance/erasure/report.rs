@@ -17,6 +17,9 @@ pub struct Erasure {
     user_id: String,
     /// Its new username.
     username: String,
+    /// The former display name and username, while evidence is kept. A hold or an e-discovery request can name the person by either username.
+    #[schema(required = true)]
+    former_name: Option<String>,
     /// When the erasure was ordered.
     erased_ms: u64,
     /// Whether the messages and files are deleted too.
@@ -58,13 +61,13 @@ pub enum RemainderKind {
     Messages,
     /// The names and covered versions, until after a hold is released.
     LegalHold,
-    /// The names and covered versions, until after a preservation period.
+    /// The names and covered versions, until after a preservation period, or the period of messages that expired early.
     Preserved,
     /// Names that other people typed.
     TypedNames,
-    /// Votes, sign-up notes, confirmations and button forms.
+    /// Votes, sign-up notes, confirmations, button forms, pins and reports.
     Answers,
-    /// Names in audit records.
+    /// What audit records have: names, the profile fields that an admin entered, devices and network addresses.
     AuditLog,
     /// Events in the change feed.
     ChangeFeed,
@@ -74,6 +77,8 @@ pub enum RemainderKind {
     OtherSites,
     /// Email, phones, webhooks, directories and earlier exports.
     External,
+    /// The account's ID, the conversations that it was in, and the hashes by which an import skips the person.
+    Memberships,
 }
 
 impl Erasure {
@@ -82,6 +87,7 @@ impl Erasure {
         use RemainderKind as Kind;
         let progress = erasure::progress_of(view, user)?;
         let finished_ms = Some(progress.finished_ms).filter(|ms| *ms > 0 && progress.has_started(&order));
+        let former_name = progress.identity.as_ref().map(|one| format!("{} ({})", one.display_name, one.username));
         let kept =
             progress.identity.map(|identity| evidence::retained(view, user, &identity.channels, now_ms)).transpose()?;
         let is_held = kept.is_some_and(|kept| kept.is_held);
@@ -101,10 +107,12 @@ impl Erasure {
             (true, Kind::DisksAndBackups, None),
             (sites::own(view)?.is_some_and(|site| site.known != sites::bit(site.number)), Kind::OtherSites, None),
             (true, Kind::External, None),
+            (true, Kind::Memberships, None),
         ];
         Ok(Self {
             user_id: user.to_string(),
             username: erasure::username(user),
+            former_name: former_name.filter(|_| kept.is_some_and(evidence::Retained::is_any)),
             erased_ms: order.at_ms,
             delete_messages: order.messages,
             state: if finished_ms.is_some() { ErasureState::Done } else { ErasureState::Running },

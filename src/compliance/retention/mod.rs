@@ -13,9 +13,9 @@ use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::retention::commands::Action;
-use holdfast_core::retention::{self, clock, jobs};
+use holdfast_core::retention::{self, clock, edit_history, jobs};
 use holdfast_core::rows::Value;
-use holdfast_core::sites::{Read, expiry};
+use holdfast_core::sites::{self, Read, expiry};
 use holdfast_core::view::{Direction, View, ViewError};
 
 use crate::limits::{CLOCK_CHECK_MS, RETENTION_POLL_MS, RETENTION_RETRY_MS, RETENTION_TAKEOVER_MS};
@@ -29,6 +29,8 @@ pub enum Task {
     Purge,
     /// Verify the clock.
     Tick,
+    /// Preserve the edit history that a hold or period has begun to cover, for other sites.
+    Collect,
 }
 
 /// The job's next task.
@@ -37,7 +39,9 @@ pub enum Task {
 /// A failing state.
 pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
     let Some(state) = retention::state(view)? else { return Ok(None) };
-    Ok(if state.run_ms / DAY_MS != now_ms / DAY_MS && clock::pause(view, now_ms)?.is_none() {
+    Ok(if !edit_history::due(view)?.is_empty() && !sites::restored::is_catching_up(view)? {
+        Some(Task::Collect)
+    } else if state.run_ms / DAY_MS != now_ms / DAY_MS && clock::pause(view, now_ms)?.is_none() {
         Some(Task::Run)
     } else if !jobs::due(view)?.is_empty() && expiry::has_all_settings(view)? {
         Some(Task::Purge)
@@ -110,7 +114,11 @@ fn submit_all(app: &App, task: Task, runtime: &tokio::runtime::Handle, work: &At
         failure = proposed.flatten().and_then(Result::err);
         Err(RefusalCode::ExpiryPaused.into())
     };
-    let outcome = if task == Task::Run { jobs::run(&view, &mut submit) } else { jobs::purge(&view, &mut submit) };
+    let outcome = match task {
+        Task::Run => jobs::run(&view, &mut submit),
+        Task::Collect => edit_history::collect(&view, now_ms(), &mut submit),
+        Task::Purge | Task::Tick => jobs::purge(&view, &mut submit),
+    };
     match outcome {
         Ok(()) => Ok(done),
         Err(_) if app.stopping.is_cancelled() => Err(holdfast_store::node::ProposeError::Stopping.into()),

@@ -1,13 +1,15 @@
-//! What a change of a policy would remove.
+//! What a change of a policy, or the release of a hold, would remove.
 
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::{DAY_MS, RETENTION_NOTICE_DAYS};
 use holdfast_core::retention::commands::PolicyChange;
+use holdfast_core::retention::coverage::Coverage;
+use holdfast_core::retention::row::{Hold, Preserved};
 use holdfast_core::retention::{jobs, policy, scan};
 use holdfast_core::rows::{Channel, Files};
 use holdfast_core::sites::{Read, eviction};
-use holdfast_core::view::{Changes, View, ViewExt};
+use holdfast_core::view::{Changes, Direction, View, ViewExt};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -26,6 +28,63 @@ pub struct PolicyPreview {
     bytes: u64,
     /// The conversations that they are in.
     conversations: u64,
+    /// The preserved evidence that would be discarded.
+    preserved: DiscardPreview,
+}
+
+/// The preserved evidence at this site that a change would discard. It has left the chat, so there is no other copy.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub struct DiscardPreview {
+    /// Versions of messages, and other records such as votes and joins.
+    records: u64,
+    /// Their files.
+    files: u64,
+    /// The size of those.
+    bytes: u64,
+    /// The conversations that they are from.
+    conversations: u64,
+}
+
+impl DiscardPreview {
+    /// What the release of a hold would discard.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn of_release(view: &dyn View, (id, hold): (u64, Hold), now_ms: u64) -> Read<Self> {
+        let mut changed = Changes::new(view);
+        changed.scan_own_writes();
+        changed.put(Key::Hold(id), Hold { released: true, ..hold })?;
+        Self::between(view, &changed, now_ms)
+    }
+
+    /// Counts what is covered at a time in one state, and not in the other.
+    fn between(old: &dyn View, new: &dyn View, at_ms: u64) -> Read<Self> {
+        let (mut preview, mut next) = (Self::default(), Some(0));
+        while let Some(first) = next
+            && let Some((Key::Preserved(channel, _), _)) = old
+                .scan(
+                    Key::Preserved(ChannelId(first), 0)..=Key::Preserved(ChannelId(u64::MAX), u64::MAX),
+                    Direction::Up,
+                    1,
+                )?
+                .pop()
+        {
+            let (before, after) = (Coverage::at(old, channel, at_ms)?, Coverage::at(new, channel, at_ms)?);
+            let records = preview.records;
+            for found in
+                scan::by_id::<Preserved>(old, |slot| Key::Preserved(channel, slot)).take_while(|_| before != after)
+            {
+                let row = found?.1;
+                if before.covers(&row) && !after.covers(&row) {
+                    (preview.records, preview.files) = (preview.records + 1, preview.files + row.files.len() as u64);
+                    preview.bytes += row.files.iter().map(|file| file.bytes).sum::<u64>();
+                }
+            }
+            preview.conversations += u64::from(preview.records > records);
+            next = channel.0.checked_add(1);
+        }
+        Ok(preview)
+    }
 }
 
 impl PolicyPreview {
@@ -38,6 +97,15 @@ impl PolicyPreview {
         let from_ms = now_ms + if shorter { u64::from(RETENTION_NOTICE_DAYS) * DAY_MS } else { 0 };
         let (mut preview, mut changed) = (Self { shorter, from_ms, ..Self::default() }, Changes::new(view));
         changed.put(Key::Policy(change.target), policy::immediate(change, now_ms))?;
+        if shorter {
+            // A pending change of the same target is replaced, so what it would discard counts too.
+            let (mut current, periods) = (Changes::new(view), Some(policy::Chain::of(view, change.target)?.at(now_ms)));
+            if policy::Chain::of(view, change.target)?.next_change_ms(now_ms).is_some() {
+                current
+                    .put(Key::Policy(change.target), policy::immediate(&PolicyChange { periods, ..*change }, now_ms))?;
+            }
+            preview.preserved = DiscardPreview::between(&current, &changed, from_ms)?;
+        }
         if change.target == policy::ZONES && shorter {
             for scope in eviction::outside_zone(view)? {
                 preview.count(view, ChannelId(scope), &(0..u64::MAX))?;

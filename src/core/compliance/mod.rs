@@ -1,5 +1,6 @@
 //! Two-person approvals, and the audited exports that use them. Both stay at their site.
 
+pub mod account_origin;
 pub mod approvals;
 pub mod commands;
 pub mod discovery;

@@ -91,6 +91,12 @@ impl Approval {
             state => state,
         }
     }
+
+    /// Whether it waits for a decision or for its use.
+    #[must_use]
+    pub fn is_open(&self, now_ms: u64) -> bool {
+        matches!(self.state_at(now_ms), ApprovalState::Pending | ApprovalState::Approved)
+    }
 }
 
 /// The key that signs this site's exports.

@@ -6,12 +6,15 @@ use super::discovery::DiscoveryTerms;
 use super::row::ApprovalSubject;
 use crate::chat::{Context, Ruled};
 use crate::erasure::{self, commands::ErasureTerms};
+use crate::keys::Key;
 use crate::refusal::RefusalCode;
 use crate::retention::commands::PolicyChange;
+use crate::retention::row::Hold;
 use crate::retention::{holds, policy};
 use crate::security::admin_requests;
 use crate::security::row::AdminRequest;
-use crate::view::View;
+use crate::sites::Read;
+use crate::view::{View, ViewExt};
 
 /// The details of a request. An export of everything has none.
 #[derive(Clone, PartialEq, Eq, prost::Oneof)]
@@ -52,6 +55,16 @@ impl Terms {
             Self::Discovery(_) => ApprovalSubject::Discovery,
             Self::Erasure(_) => ApprovalSubject::Erasure,
         }
+    }
+
+    /// Whether a user is their subject.
+    pub(super) fn names(&self, view: &dyn View, user: u64) -> Read<bool> {
+        Ok(match self {
+            Self::AdminRequest(_) | Self::Retention(_) => false,
+            Self::HoldRelease(id) => view.row::<Hold>(Key::Hold(*id))?.is_some_and(|hold| hold.names(user)),
+            Self::Discovery(terms) => terms.users.contains(&user),
+            Self::Erasure(terms) => terms.user == user,
+        })
     }
 
     /// Refuses what cannot be done. It runs at the request, and again at the approval.

@@ -6,8 +6,8 @@ use super::progress_of;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::retention::coverage::Coverage;
-use crate::retention::floor;
 use crate::retention::row::Preserved;
+use crate::retention::{floor, scan};
 use crate::rows::User;
 use crate::sites::Read;
 use crate::view::{View, ViewExt as _};
@@ -19,11 +19,15 @@ pub struct Retained {
     pub is_held: bool,
     /// The latest end of a preservation period that still applies.
     pub until_ms: Option<u64>,
+    /// Another site has expired messages of the person within this site's period. Only checked if nothing else keeps evidence.
+    pub is_early: bool,
 }
 
 impl Retained {
-    pub(super) const fn is_any(self) -> bool {
-        self.is_held || self.until_ms.is_some()
+    /// Whether anything keeps evidence.
+    #[must_use]
+    pub const fn is_any(self) -> bool {
+        self.is_held || self.until_ms.is_some() || self.is_early
     }
 }
 
@@ -32,14 +36,26 @@ pub fn retained(view: &dyn View, user: UserId, channels: &[u64], now_ms: u64) ->
     // A hold on the person applies even if they are in no conversation.
     let is_held = Coverage::recent(view, ChannelId(0), now_ms)?.may_hold(user);
     let newest = Preserved { written_ms: super::of(view, user)?.unwrap_or_default().at_ms, ..Preserved::default() };
-    let mut retained = Retained { is_held, until_ms: None };
+    let mut retained = Retained { is_held, ..Retained::default() };
     for channel in channels {
-        let coverage = Coverage::recent(view, floor::channel_of(view, ChannelId(*channel))?, now_ms)?;
+        let channel = floor::channel_of(view, ChannelId(*channel))?;
+        let coverage = Coverage::recent(view, channel, now_ms)?;
         retained.is_held |= coverage.may_hold(user);
         let until_ms = Some(coverage.preserved_until_ms(&newest)).filter(|ms| *ms > 0 && coverage.covers(&newest));
         retained.until_ms = retained.until_ms.max(until_ms);
+        retained.is_early |= !retained.is_any() && has_early(view, channel, user, &coverage)?;
     }
     Ok(retained)
+}
+
+fn has_early(view: &dyn View, channel: ChannelId, user: UserId, coverage: &Coverage) -> Read<bool> {
+    for found in scan::by_id::<Preserved>(view, |slot| Key::Preserved(channel, slot)) {
+        let row = found?.1;
+        if row.is_early && row.author == user.0 && coverage.covers(&row) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// An account as e-discovery shows it: with its former names, if they are kept.

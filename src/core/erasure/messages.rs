@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::progress::ErasureProgress;
 use super::{FORMER_USER, deletes_messages, former_user, is_erased};
 use crate::assistants::row::Source;
 use crate::chat::{
@@ -12,6 +13,7 @@ use crate::event::Event;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::retention::floor::channel_of;
+use crate::retention::scan;
 use crate::rows::{self, Transcript};
 use crate::sites::{self, Read};
 use crate::view::{Direction, View, ViewExt as _};
@@ -26,6 +28,8 @@ struct Removal {
     transcript: Option<Transcript>,
     /// The new names in a notice of an addition.
     added: Option<Vec<String>>,
+    /// It is a forward of such a notice from before the fifth rules, with the name of an erased person.
+    is_forwarded_notice: bool,
     /// Its edit history, where a site keeps the text that another site has redacted.
     versions: Vec<Key>,
     reactions: Vec<(UserId, String)>,
@@ -62,6 +66,7 @@ fn removal(view: &dyn View, place: Place, row: &rows::Message) -> Read<Removal> 
     let replaced_names: usize = FORMER_USER.iter().map(|name| row.body.matches(name).count()).sum();
     removal.added = (replaced_names < erased_names).then_some(names);
     let extras = extras::of_message(view, place)?.unwrap_or_default();
+    removal.is_forwarded_notice = extras.forwarded.is_some() && transcript.is_none() && names_erased(view, &row.body)?;
     let mut authors = Vec::from_iter(extras.forwarded.filter(|_| transcript.is_none()).map(|from| from.sender));
     // A notice of an addition cannot be deleted.
     authors.extend(addition.is_none().then_some(row.sender));
@@ -83,6 +88,23 @@ fn removal(view: &dyn View, place: Place, row: &rows::Message) -> Read<Removal> 
     Ok(removal)
 }
 
+/// Whether a text is a notice with a name that an erasure still knows.
+fn names_erased(view: &dyn View, text: &str) -> Read<bool> {
+    if !groups::additions::is_notice_of(text, "")
+        || text == groups::additions::anonymous_notice(view)?
+        || !crate::machine::has_fifth_rules(view)?
+    {
+        return Ok(false);
+    }
+    for found in scan::by_id::<ErasureProgress>(view, |user| Key::ErasureProgress(UserId(user))) {
+        if found?.1.identity.as_ref().is_some_and(|former| groups::additions::is_notice_of(text, &former.display_name))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Who sent a source of an assistant's answer.
 fn author_of(view: &dyn View, source: &Source) -> Read<Option<u64>> {
     let stream = ChannelId(source.stream);
@@ -94,6 +116,9 @@ fn author_of(view: &dyn View, source: &Source) -> Read<Option<u64>> {
 fn redacted(view: &dyn View, old: &Transcript) -> Read<Option<Transcript>> {
     let (mut new, mut has_erased) = (old.clone(), false);
     for entry in &mut new.entries {
+        if names_erased(view, &entry.body)? {
+            (entry.body, has_erased) = (groups::additions::anonymous_notice(view)?, true);
+        }
         let Some(order) = super::of(view, UserId(entry.sender))? else { continue };
         has_erased = true;
         if !FORMER_USER.contains(&entry.sender_name.as_str()) {
@@ -125,6 +150,9 @@ pub(super) fn clear(ctx: &mut Context<'_>, place: Place) -> Ruled<()> {
     if let Some(names) = removal.added {
         let body = groups::additions::notice_text(&names, settings::is_chinese(&ctx.changes)?);
         return replace_text(ctx, place, &row, body);
+    }
+    if removal.is_forwarded_notice {
+        return replace_text(ctx, place, &row, groups::additions::anonymous_notice(&ctx.changes)?);
     }
     removal.transcript.map_or(Ok(()), |transcript| replace_transcript(ctx, place, &row, transcript))
 }

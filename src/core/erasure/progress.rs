@@ -1,4 +1,4 @@
-//! The local rows of erasures.
+//! The rows of erasures that each site writes for itself. Only the former names reach other sites.
 
 use bytes::Bytes;
 
@@ -27,7 +27,7 @@ impl ErasureProgress {
     }
 
     /// Returns whether that changed it.
-    pub(super) fn add_channel(&mut self, channel: u64) -> bool {
+    pub(crate) fn add_channel(&mut self, channel: u64) -> bool {
         let Some(FormerIdentity { channels, .. }) = &mut self.identity else { return false };
         let Err(at) = channels.binary_search(&channel) else { return false };
         channels.insert(at, channel);

@@ -7,6 +7,7 @@ use super::{state, update_state};
 use crate::audit::Act;
 use crate::chat::{Context, Ruled};
 use crate::limits::{CLOCK_JUMP_DAYS_MAX, DAY_MS};
+use crate::machine::has_fifth_rules;
 use crate::refusal::RefusalCode;
 use crate::sites::mutation::Mutation;
 use crate::sites::{self, Read, profile};
@@ -16,7 +17,7 @@ use crate::view::View;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ExpiryPause {
-    /// The clock has jumped, the server was off for days, or no other site has the same date. An admin must confirm the clock.
+    /// The clock has jumped, the server was off for days, or no other site has verified the same date. An admin must confirm the clock.
     Clock,
     /// The data is from a backup. An admin must confirm the policies and holds.
     Restore,
@@ -52,21 +53,33 @@ pub fn trusted_ms(view: &dyn View, now_ms: u64) -> Read<u64> {
     Ok(state(view)?.unwrap_or_default().verified_ms.min(now_ms))
 }
 
-/// Whether a reading of the clock continues the verified ones, or another trusted site has the same date.
+/// Whether a reading of the clock continues the verified ones, or another trusted site has verified the same date.
 pub fn is_plausible(view: &dyn View, now_ms: u64) -> Read<bool> {
     let verified_ms = state(view)?.unwrap_or_default().verified_ms;
     if verified_ms > 0 && now_ms <= verified_ms + CLOCK_JUMP_DAYS_MAX * DAY_MS || Mutation::TrustClock.is_on() {
         return Ok(true);
     }
+    let Some(site) = sites::own(view)? else { return Ok(verified_ms == 0) };
+    let is_strict = has_fifth_rules(view)? && !Mutation::AnyWitness.is_on();
+    let gone = if is_strict { sites::safe::gone(view, &site)? } else { 0 };
+    // Some site has to verify the first date of all: the oldest, if another one agrees.
+    let is_first = verified_ms == 0 && sites::numbers(site.known & !site.branches & !gone).next() == Some(site.number);
     let mut is_alone = true;
-    for peer in sites::numbers(sites::own(view)?.map_or(0, |site| site.peers() & !site.branches)) {
+    for peer in sites::numbers(site.peers() & !site.branches & !gone) {
         let profile = profile::of(view, peer)?;
         is_alone &= profile == profile::Profile::default();
-        if profile.retention.is_some_and(|report| report.day.abs_diff(now_ms / DAY_MS) < CLOCK_JUMP_DAYS_MAX) {
+        let witness = profile.retention.filter(|report| report.is_verified || is_first || !is_strict);
+        if witness.is_some_and(|report| report.day.abs_diff(now_ms / DAY_MS) < CLOCK_JUMP_DAYS_MAX) {
             return Ok(true);
         }
     }
-    Ok(verified_ms == 0 && is_alone)
+    Ok(verified_ms == 0 && is_alone && (site.number == 0 || !is_strict))
+}
+
+/// The time by which this site judges an expiry that it has not decided. A restore has compared its floors with the clock.
+pub fn own_time_ms(view: &dyn View, now_ms: u64) -> Read<u64> {
+    let is_restored = state(view)?.is_some_and(|state| state.restored);
+    if is_restored || is_plausible(view, now_ms)? { Ok(now_ms) } else { trusted_ms(view, now_ms) }
 }
 
 /// Why nothing expires now.

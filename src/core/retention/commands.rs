@@ -11,11 +11,11 @@ use crate::command::facts::{Facts, Late, facts};
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct RetentionCommand {
     /// What to do.
-    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14")]
+    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18")]
     pub action: Option<Action>,
 }
 
-/// What a [`RetentionCommand`] does. The first three are an admin's; the rules check each of the others again.
+/// What a [`RetentionCommand`] does. The first three and `Acknowledge` are an admin's; the rules check each of the others again.
 #[derive(Clone, PartialEq, prost::Oneof)]
 pub enum Action {
     /// Set periods that are not shorter.
@@ -60,6 +60,29 @@ pub enum Action {
     /// Note that every copy of a preserved file has been lost.
     #[prost(message, tag = "14")]
     WriteOff(crate::command::FilePlace),
+    /// Record in the audit log what was removed under the policy of this target. Level 7, like those below.
+    #[prost(fixed64, tag = "15")]
+    Report(u64),
+    /// The covered edit history of a scope has been preserved.
+    #[prost(message, tag = "16")]
+    Collected(Finish),
+    /// Note whose history an imported archive holds.
+    #[prost(message, tag = "17")]
+    Continue(Continuation),
+    /// End the alarm about messages that expired early.
+    #[prost(message, tag = "18")]
+    Acknowledge(()),
+}
+
+/// An archive, and the conversation whose history it holds.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct Continuation {
+    /// The archive.
+    #[prost(fixed64, tag = "1")]
+    pub archive: u64,
+    /// The conversation.
+    #[prost(fixed64, tag = "2")]
+    pub channel: u64,
 }
 
 /// Some preserved rows.
@@ -142,7 +165,7 @@ pub struct Keys {
     pub keys: Vec<Bytes>,
 }
 
-/// The end of a purge.
+/// The end of a purge, or of collecting edit history.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct Finish {
     /// The channel or user.
@@ -160,16 +183,32 @@ impl From<Action> for Command {
 }
 
 impl RetentionCommand {
-    pub(crate) const fn facts(&self) -> Facts {
+    pub(crate) fn facts(&self) -> Facts {
         let late = match &self.action {
             Some(Action::SetPolicy(_) | Action::Hold(_)) => Late::Gone,
             _ => Late::Overruled("only the active node expires messages"),
         };
-        facts("retention", 6, late)
+        let is_newer = match &self.action {
+            Some(Action::Report(_) | Action::Collected(_) | Action::Continue(_) | Action::Acknowledge(())) => true,
+            Some(Action::Preserve(evidence)) => evidence.rows.iter().any(Preserved::needs_fifth_rules),
+            Some(Action::Reinstate(manifest)) => !manifest.import_links.is_empty(),
+            _ => false,
+        };
+        facts("retention", if is_newer { 7 } else { 6 }, late)
     }
 
     /// Whether its writes travel to other sites. Each site purges by itself.
     pub(crate) const fn is_exported(&self) -> bool {
-        matches!(self.action, Some(Action::SetPolicy(_) | Action::Hold(_) | Action::Run(_) | Action::RaiseFloor(_)))
+        matches!(
+            self.action,
+            Some(
+                Action::SetPolicy(_)
+                    | Action::Hold(_)
+                    | Action::Run(_)
+                    | Action::RaiseFloor(_)
+                    | Action::Report(_)
+                    | Action::Acknowledge(())
+            )
+        )
     }
 }

@@ -1,25 +1,16 @@
-//! Which evidence is covered: by the preservation period of its conversation, or by a hold.
+//! Which evidence is covered: by the preservation period of its conversation, by a hold, or because it expired early.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::row::{Hold, Preserved};
-use super::{clock, holds, policy};
+use super::{clock, holds, lineage, policy};
 use crate::ids::{ChannelId, UserId};
-use crate::keys::Key;
 use crate::limits::{DAY_MS, RETENTION_NOTICE_DAYS};
+use crate::machine::has_fifth_rules;
 use crate::sites::Read;
+use crate::sites::mutation::Mutation;
 use crate::view::View;
-
-/// The times by which evidence is covered. The one in the ID is right even if the sender's clock was behind.
-const fn times(row: &Preserved) -> [u64; 3] {
-    [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)]
-}
-
-/// Whether a person is in a conversation, or has left it under a hold.
-fn has_been_member(view: &dyn View, channel: ChannelId, user: UserId) -> Read<bool> {
-    Ok(view.get(&Key::Member(channel, user))?.is_some() || view.get(&Key::HeldMember(channel, user))?.is_some())
-}
 
 /// The coverage of one conversation.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,12 +19,43 @@ pub struct Coverage {
     preserve_ms: u64,
     /// Each hold, and whether it covers the whole conversation.
     holds: Vec<(Arc<Hold>, bool)>,
+    /// `None` under the fourth rules.
+    own: Option<OwnPeriod>,
+}
+
+/// What this site knows by itself of a conversation's period of expiry.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct OwnPeriod {
+    now_ms: u64,
+    /// Messages from this time on are within the period.
+    cutoff_ms: u64,
+}
+
+/// Whether a hold covers all of a conversation: it names the conversation, one whose history that holds, or anyone who was ever in them.
+pub fn is_whole(view: &dyn View, channel: ChannelId, hold: &Hold) -> Read<bool> {
+    for id in lineage::of(view, channel)?.continues.iter().copied().chain([channel.0]) {
+        if hold.channels.binary_search(&id).is_ok() {
+            return Ok(true);
+        }
+        for user in &hold.users {
+            if lineage::has_been_member(view, ChannelId(id), UserId(*user))? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
 }
 
 impl Coverage {
     /// What is covered now.
     pub fn of(view: &dyn View, channel: ChannelId, now_ms: u64) -> Read<Self> {
-        Self::read(view, channel, clock::trusted_ms(view, now_ms)?, holds::active(view)?)
+        let times = [clock::trusted_ms(view, now_ms)?, clock::own_time_ms(view, now_ms)?];
+        Self::read(view, channel, times, holds::active(view)?)
+    }
+
+    /// What the current holds and policies cover at a time, whatever the clock says.
+    pub fn at(view: &dyn View, channel: ChannelId, at_ms: u64) -> Read<Self> {
+        Self::read(view, channel, [at_ms; 2], holds::active(view)?)
     }
 
     /// What was covered at any time in the notice period, and so may not be discarded yet.
@@ -45,33 +67,54 @@ impl Coverage {
                 recent.push((id, hold));
             }
         }
-        Self::read(view, channel, since_ms, recent)
+        Self::read(view, channel, [since_ms, clock::own_time_ms(view, now_ms)?], recent)
     }
 
-    fn read(view: &dyn View, channel: ChannelId, at_ms: u64, all: Vec<(u64, Arc<Hold>)>) -> Read<Self> {
+    /// Preservation counts at `at_ms`, and the period of expiry at `now_ms`.
+    fn read(view: &dyn View, channel: ChannelId, [at_ms, now_ms]: [u64; 2], all: Vec<(u64, Arc<Hold>)>) -> Read<Self> {
         let mut holds = Vec::new();
         for (_, hold) in all {
-            let mut is_whole = hold.channels.binary_search(&channel.0).is_ok();
-            for user in hold.users.iter().copied().map(UserId) {
-                is_whole = is_whole || has_been_member(view, channel, user)?;
-            }
+            let is_whole = is_whole(view, channel, &hold)?;
             holds.push((hold, is_whole));
         }
-        let preserve_ms = u64::from(policy::of_channel(view, channel, at_ms)?.preserve_days) * DAY_MS;
-        Ok(Self { at_ms, preserve_ms, holds })
+        let chain = policy::Chain::of(view, channel.0)?;
+        let own = has_fifth_rules(view)?.then(|| OwnPeriod { now_ms, cutoff_ms: chain.at(now_ms).cutoff_ms(now_ms) });
+        Ok(Self { at_ms, preserve_ms: u64::from(chain.at(at_ms).preserve_days) * DAY_MS, holds, own })
     }
 
-    /// Whether nothing can be covered.
+    /// The times by which evidence is covered. The one in the ID is right even if the sender's clock was behind. One in the future comes
+    /// from a clock that was ahead, so the time of the removal counts in its place.
+    fn times(&self, row: &Preserved) -> [u64; 3] {
+        let is_future = |ms: u64| self.own.is_some_and(|own| ms > own.now_ms.saturating_add(DAY_MS));
+        [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)]
+            .map(|ms| if row.removed_ms > 0 && is_future(ms) { ms.min(row.removed_ms) } else { ms })
+    }
+
+    /// Whether a message that was sent at this time is within its period of expiry.
+    #[must_use]
+    pub fn is_unexpired(&self, created_ms: u64) -> bool {
+        self.own.is_some_and(|own| created_ms >= own.cutoff_ms) && !Mutation::ObeyFloor.is_on()
+    }
+
+    /// Whether a hold or a preservation period can cover anything in this conversation.
+    #[must_use]
+    pub fn may_cover(&self) -> bool {
+        self.preserve_ms > 0 || self.holds.iter().any(|(hold, is_whole)| *is_whole || !hold.users.is_empty())
+    }
+
+    /// Whether there is neither a hold nor a preservation period.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.preserve_ms == 0 && self.holds.is_empty()
     }
 
-    /// Whether a hold covers it. The message or this version must be in the hold's span.
+    /// Whether a hold covers it. The message or this version must be in the hold's span; names and memberships need not.
     #[must_use]
     pub fn is_held(&self, row: &Preserved) -> bool {
+        let is_timeless = self.own.is_some() && row.kind().is_change();
+        let times = [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)];
         let matches = |(hold, is_whole): &(Arc<Hold>, bool)| {
-            (*is_whole || hold.names(row.author)) && times(row).into_iter().any(|at_ms| hold.spans(at_ms))
+            (*is_whole || hold.names(row.author)) && (is_timeless || times.into_iter().any(|at_ms| hold.spans(at_ms)))
         };
         self.holds.iter().any(matches)
     }
@@ -95,7 +138,7 @@ impl Coverage {
     pub(crate) fn held_members(&self, view: &dyn View, channel: ChannelId) -> Read<Vec<u64>> {
         let mut found = BTreeSet::new();
         for user in self.holds.iter().filter(|(_, is_whole)| *is_whole).flat_map(|(hold, _)| &hold.users) {
-            found.extend(has_been_member(view, channel, UserId(*user))?.then_some(*user));
+            found.extend(lineage::has_been_member(view, channel, UserId(*user))?.then_some(*user));
         }
         Ok(Vec::from_iter(found))
     }
@@ -106,13 +149,15 @@ impl Coverage {
         if self.preserve_ms == 0 {
             0
         } else {
-            times(row).into_iter().fold(0, u64::max).saturating_add(self.preserve_ms)
+            self.times(row).into_iter().fold(0, u64::max).saturating_add(self.preserve_ms)
         }
     }
 
     /// Whether it must be kept.
     #[must_use]
     pub fn covers(&self, row: &Preserved) -> bool {
-        self.preserved_until_ms(row) > self.at_ms || self.is_held(row)
+        self.preserved_until_ms(row) > self.at_ms
+            || self.is_held(row)
+            || row.is_early && self.is_unexpired(row.created_ms)
     }
 }

@@ -64,6 +64,11 @@ pub fn find(view: &dyn View, id: u64) -> Ruled<Hold> {
     Ok(Arc::unwrap_or_clone(view.row(Key::Hold(id))?.ok_or(RefusalCode::HoldNotFound)?))
 }
 
+/// The same as a user may see it. A hold is hidden from the people that it names.
+pub fn find_for(view: &dyn View, id: u64, user: u64) -> Ruled<Hold> {
+    Ok(Some(find(view, id)?).filter(|hold| !hold.names(user)).ok_or(RefusalCode::HoldNotFound)?)
+}
+
 fn check(ctx: &Context<'_>, order: &HoldOrder, hold: &Hold) -> Ruled<()> {
     ctx.require_admin()?;
     crate::compliance::require_sites_ready(&ctx.changes)?;

@@ -3,16 +3,17 @@
 
 use std::ops::RangeInclusive;
 
-use super::commands::{Action, Expire, ExpiredMessage, Finish, Keys, RaiseFloor};
+use super::commands::{Action, Continuation, Expire, ExpiredMessage, Finish, Keys, RaiseFloor};
 use super::coverage::Coverage;
 use super::preserve::Coverages;
 use super::purge::{Selection, starts_with_stub};
-use super::row::Floor;
-use super::{floor, scan, sweep};
+use super::row::{Floor, Removals};
+use super::{floor, lineage, scan, sweep};
 use crate::chat::Ruled;
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::{EXPIRY_STEP_MS, PURGE_ROWS_MAX, PURGE_SWEEP_ROWS};
+use crate::machine::has_fifth_rules;
 use crate::rows::{Channel, Message, Reference};
 use crate::sites::{self, Read, eviction};
 use crate::view::View;
@@ -31,6 +32,7 @@ pub fn sent_ms(row: &Message, now_ms: u64) -> u64 {
 pub fn run(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
     submit(Action::Tick(0))?;
     let at_ms = super::state(view)?.unwrap_or_default().verified_ms;
+    link_archives(view, submit)?;
     if sites::own(view)?.is_none_or(|site| !site.is_branch(site.number)) {
         for found in scan::by_id::<Channel>(view, |id| Key::Channel(ChannelId(id))) {
             raise_floor(view, ChannelId(found?.0), at_ms, submit)?;
@@ -41,7 +43,7 @@ pub fn run(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
             submit(Action::Evict(scope))?;
         }
     }
-    purge(view, submit)?;
+    remove_expired(view, submit)?;
     let (mut coverages, mut batch) = (Coverages::new(Coverage::recent, at_ms), Batch::new(Action::Discard, submit));
     for found in scan::preserved(view) {
         if let (key @ Key::Preserved(channel, _), row) = found?
@@ -51,7 +53,17 @@ pub fn run(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
         }
     }
     batch.flush()?;
+    report(view, submit)?;
     submit(Action::Tick(at_ms))
+}
+
+fn link_archives(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
+    let unlinked = if has_fifth_rules(view)? { lineage::unlinked_archives(view)? } else { Vec::new() };
+    unlinked.into_iter().try_for_each(|(archive, channel)| submit(Action::Continue(Continuation { archive, channel })))
+}
+
+fn report(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
+    scan::by_id::<Removals>(view, Key::Removals).try_for_each(|found| submit(Action::Report(found?.0)))
 }
 
 fn raise_floor(view: &dyn View, channel: ChannelId, at_ms: u64, submit: &mut Submit<'_>) -> Ruled<()> {
@@ -76,9 +88,16 @@ pub fn due(view: &dyn View) -> Read<Vec<Finish>> {
     scan::by_id(view, Key::PurgeDue).map(|found| found.map(finish)).collect()
 }
 
-/// Removes everything below the floors. Each step needs the one before it: nothing new can refer to a stub, and a stub is removed only after
-/// all references to it have been rewritten.
+/// Removes everything below the floors, and records that in the audit log.
 pub fn purge(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
+    link_archives(view, submit)?;
+    remove_expired(view, submit)?;
+    report(view, submit)
+}
+
+/// Each step needs the one before it: nothing new can refer to a stub, and a stub is removed only after all references to it have been
+/// rewritten.
+fn remove_expired(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
     let due = due(view)?;
     if due.is_empty() {
         return Ok(());

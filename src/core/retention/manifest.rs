@@ -8,6 +8,7 @@ use prost::Message as _;
 
 use super::commands::Action;
 use super::{holds, scan, update_state};
+use crate::chat::history::row::ImportedAccount;
 use crate::chat::{Context, Ruled};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
@@ -37,6 +38,9 @@ pub struct Manifest {
     /// Its rows.
     #[prost(message, repeated, tag = "1")]
     pub entries: Vec<ManifestEntry>,
+    /// The rows by which an import recognises erased people. Version 0.3 ignores them.
+    #[prost(message, repeated, tag = "3")]
+    pub import_links: Vec<ManifestEntry>,
 }
 
 /// One row.
@@ -54,7 +58,13 @@ pub struct ManifestEntry {
 }
 
 impl ManifestEntry {
-    fn row(&self) -> Option<(Key, Value)> {
+    fn of(key: Key, value: &Value, cells: Vec<Fact>) -> Self {
+        Self { key: key.encode().to_vec().into(), value: value.encode().into(), cells }
+    }
+
+    /// Its row, if it is of a listed kind.
+    #[must_use]
+    pub fn row(&self) -> Option<(Key, Value)> {
         let key = Key::decode(&self.key).filter(|key| KINDS.iter().any(|kind| kind.kind() == key.kind()))?;
         Some((key, Value::decode(&key, &self.value).ok()?))
     }
@@ -80,13 +90,15 @@ impl Manifest {
     #[must_use]
     pub fn into_commands(self) -> Vec<Command> {
         let (mut parts, mut bytes) = (Vec::<Self>::new(), 0);
-        for entry in self.entries {
+        let links = self.import_links.into_iter().map(|entry| (entry, true));
+        for (entry, is_link) in self.entries.into_iter().map(|entry| (entry, false)).chain(links) {
             bytes += entry.encoded_len();
-            if let Some(part) = parts.last_mut().filter(|_| bytes <= MANIFEST_COMMAND_BYTES) {
-                part.entries.push(entry);
-            } else {
+            if parts.is_empty() || bytes > MANIFEST_COMMAND_BYTES {
                 bytes = entry.encoded_len();
-                parts.push(Self { entries: vec![entry] });
+                parts.push(Self::default());
+            }
+            if let Some(part) = parts.last_mut() {
+                if is_link { &mut part.import_links } else { &mut part.entries }.push(entry);
             }
         }
         parts.into_iter().map(|part| Action::Reinstate(part).into()).collect()
@@ -109,16 +121,39 @@ pub fn read(view: &dyn View) -> Read<Manifest> {
     let mut entries = Vec::new();
     // In reverse, so that the list has every hold that is older than one of its floors.
     for kind in KINDS.into_iter().rev() {
-        let current = if matches!(kind, Key::HeldMember(..)) { held_memberships(view)? } else { BTreeSet::new() };
+        let is_membership = matches!(kind, Key::HeldMember(..));
+        let mut held = BTreeSet::new();
+        if is_membership {
+            held.extend(holds::all(view)?.iter().flat_map(|(_, hold)| hold.users.iter().copied()));
+            if held.is_empty() {
+                continue;
+            }
+        }
+        let current = if is_membership { held_memberships(view)? } else { BTreeSet::new() };
         let current = current.into_iter().map(|key| Ok((key, Value::from(Reference::default()))));
         for found in current.chain(scan::values(view, scan::kind_of(kind))) {
             let (key, value) = found?;
-            let cells = sites::retention::cells_of(view, key)?;
-            entries.push(ManifestEntry { key: key.encode().to_vec().into(), value: value.encode().into(), cells });
+            if !matches!(key, Key::HeldMember(_, user) if !held.contains(&user.0)) {
+                entries.push(ManifestEntry::of(key, &value, sites::retention::cells_of(view, key)?));
+            }
         }
     }
     entries.reverse();
-    Ok(Manifest { entries })
+    let import_links = import_links(view, &entries)?;
+    Ok(Manifest { entries, import_links })
+}
+
+fn import_links(view: &dyn View, entries: &[ManifestEntry]) -> Read<Vec<ManifestEntry>> {
+    let erased =
+        |entry: &ManifestEntry| if let Key::Erased(user) = Key::decode(&entry.key)? { Some(user.0) } else { None };
+    let (erased, mut links): (BTreeSet<u64>, _) = (entries.iter().filter_map(erased).collect(), Vec::new());
+    for found in scan::values(view, scan::kind_of(Key::ImportedAccount(0))).take_while(|_| !erased.is_empty()) {
+        let (key, value) = found?;
+        if matches!(&value, Value::ImportedAccount(row) if erased.contains(&row.user)) {
+            links.push(ManifestEntry::of(key, &value, Vec::new()));
+        }
+    }
+    Ok(links)
 }
 
 pub(super) fn reinstate(ctx: &mut Context<'_>, manifest: &Manifest) -> Ruled<()> {
@@ -139,6 +174,13 @@ pub(super) fn reinstate(ctx: &mut Context<'_>, manifest: &Manifest) -> Ruled<()>
             _ => listed,
         };
         ctx.changes.put(key, merged)?;
+    }
+    for link in &manifest.import_links {
+        let key = Key::decode(&link.key).filter(|key| matches!(key, Key::ImportedAccount(_)));
+        let key = key.ok_or(RefusalCode::InvalidCommand)?;
+        if let (None, Ok(Value::ImportedAccount(row))) = (ctx.changes.get(&key)?, Value::decode(&key, &link.value)) {
+            ctx.changes.put(key, ImportedAccount::clone(&row))?;
+        }
     }
     update_state(ctx, |state| state.restored = true)?;
     site.map_or(Ok(()), |site| sites::retention::merge(ctx, site, &cells))

@@ -1,33 +1,41 @@
 //! Retention, legal holds and preservation. `DESIGN.md` explains them.
 
+pub mod changes;
 pub mod clock;
 pub mod commands;
 pub mod coverage;
+pub mod edit_history;
+pub mod evidence;
 pub mod floor;
 pub mod holds;
 pub mod jobs;
+pub mod lineage;
 pub mod manifest;
 pub mod policy;
 pub(crate) mod preserve;
 mod purge;
+pub mod removals;
 pub mod row;
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) mod samples;
 pub mod scan;
 pub(crate) mod sweep;
 
-pub use preserve::{evidence_in, is_preserved};
+pub use evidence::evidence_in;
+pub use preserve::is_preserved;
 
 use crate::chat::{Context, Reply, Ruled};
 use crate::command::{Command, PairEvent};
+use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::PURGE_ROWS_MAX;
+use crate::machine::has_fifth_rules;
 use crate::refusal::{RefusalCode, at_most};
 use crate::rows::{Reference, Value};
 use crate::sites::{Read, eviction};
 use crate::view::{View, ViewExt, Write};
-use commands::{Action, Keys, RetentionCommand};
-use row::RetentionState;
+use commands::{Action, Continuation, Keys, RetentionCommand};
+use row::{Lineage, RetentionState};
 
 /// This site's state; `None` if retention and holds have never been used.
 pub fn state(view: &dyn View) -> Read<Option<RetentionState>> {
@@ -56,6 +64,7 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &RetentionCommand) -> Ruled<Re
         Action::SetPolicy(change) => policy::lengthen(ctx, change)?,
         Action::Hold(order) => return holds::place(ctx, order).map(Reply::Hold),
         Action::Run(confirms) => clock::request_run(ctx, *confirms)?,
+        Action::Acknowledge(()) => removals::acknowledge(ctx)?,
         _ if !ctx.actor.is_system() => return Err(RefusalCode::Forbidden.into()),
         Action::Tick(run_ms) => clock::tick(ctx, *run_ms)?,
         Action::RaiseFloor(raise) => floor::raise(ctx, raise)?,
@@ -68,6 +77,11 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &RetentionCommand) -> Ruled<Re
         Action::WriteOff(place) => preserve::write_off(ctx, place)?,
         Action::Evict(scope) => eviction::advance(ctx, *scope)?,
         Action::Reinstate(manifest) => manifest::reinstate(ctx, manifest)?,
+        Action::Report(target) => removals::report(ctx, *target)?,
+        Action::Collected(finish) => edit_history::finish(ctx, *finish)?,
+        Action::Continue(Continuation { archive, channel }) => {
+            lineage::add(ctx, ChannelId(*archive), &Lineage { continues: vec![*channel], ..Lineage::default() })?;
+        }
     }
     Ok(Reply::Done)
 }
@@ -89,13 +103,27 @@ fn matters(write: &Write) -> bool {
     }
 }
 
+/// Whether a write changes a report, a pin or a name, which the fifth rules preserve.
+fn changes_record(write: &Write) -> bool {
+    match (&write.before, &write.after) {
+        (Some(Value::Report(_)), _) => true,
+        (Some(Value::ChannelMarks(old)), new) => {
+            !old.pins.is_empty() && !matches!(new, Some(Value::ChannelMarks(new)) if new.pins == old.pins)
+        }
+        _ => changes::is_renaming(write),
+    }
+}
+
 const fn is_rule(key: Key) -> bool {
     matches!(key, Key::Policy(_) | Key::Hold(_) | Key::Floor(_))
 }
 
 /// Follows the writes of any command, whether they come from a user, a job, a diverged tail or another site. `before` is the state without them.
 pub(crate) fn follow(ctx: &mut Context<'_>, before: &dyn View, command: &Command) -> Ruled<()> {
-    let relevant = || ctx.changes.writes().iter().filter(|write| matters(write));
+    lineage::observe(ctx, before, command)?;
+    let keeps_record = ctx.changes.writes().iter().any(changes_record) && has_fifth_rules(&ctx.changes)?;
+    let relevant =
+        || ctx.changes.writes().iter().filter(|write| matters(write) || keeps_record && changes_record(write));
     if relevant().next().is_none() || !relevant().any(|write| is_rule(write.key)) && state(&ctx.changes)?.is_none() {
         return Ok(());
     }
@@ -121,10 +149,11 @@ pub(crate) fn follow(ctx: &mut Context<'_>, before: &dyn View, command: &Command
         }
     }
     enable(ctx)?;
+    edit_history::follow(ctx, &writes)?;
     let author = if let Command::Salvage(item) = command {
         crate::merge::inner(item).and_then(|inner| inner.actor)
     } else {
         None
     };
-    preserve::follow(ctx, before, &writes, author.map_or(ctx.actor.user, |author| author.user))
+    evidence::follow(ctx, before, &writes, author.map_or(ctx.actor.user, |author| author.user))
 }

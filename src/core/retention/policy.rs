@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde_json::json;
 
 use super::commands::PolicyChange;
-use super::row::{Policy, RetentionPeriods, Schedule};
-use super::{clock, scan};
+use super::row::{Origin, Policy, RetentionPeriods, Schedule};
+use super::{clock, lineage, scan};
 use crate::audit::Act;
 use crate::chat::{Context, Ruled};
 use crate::ids::{ChannelId, UserId};
@@ -63,46 +63,81 @@ pub fn all(view: &dyn View) -> Read<Vec<(u64, Arc<Policy>)>> {
     scan::by_id(view, Key::Policy).collect()
 }
 
-/// The policies that apply to a target, the most general first.
+/// The policies that apply to a target, the most general first, each with its own target.
 pub struct Chain {
-    defaults: Vec<Arc<Policy>>,
-    overrides: Vec<Arc<Policy>>,
+    defaults: Vec<(u64, Arc<Policy>)>,
+    overrides: Vec<(u64, Arc<Policy>)>,
+    /// The chains of the conversations whose history it holds. It inherits the longest periods.
+    continued: Vec<Self>,
+}
+
+fn apply(inherited: RetentionPeriods, policy: &Policy, at_ms: u64) -> RetentionPeriods {
+    let all = policy.schedules.iter().map(|schedule| schedule.at(at_ms).unwrap_or(inherited));
+    all.reduce(RetentionPeriods::longest).unwrap_or(inherited)
 }
 
 impl Chain {
     /// Reads the chain of a channel or another target.
     pub fn of(view: &dyn View, target: u64) -> Read<Self> {
+        let continues = &lineage::of(view, ChannelId(target))?.continues;
+        let continued = continues.iter().map(|id| Self::own(view, *id)).collect::<Read<_>>()?;
+        Ok(Self { continued, ..Self::own(view, target)? })
+    }
+
+    fn own(view: &dyn View, target: u64) -> Read<Self> {
         let channel = ChannelId(target);
-        let defaults = match view.row::<Channel>(Key::Channel(channel))? {
-            Some(row) => vec![if row.direct.is_empty() { CHANNELS } else { DIRECT }],
+        let row = view.row::<Channel>(Key::Channel(channel))?;
+        let defaults = match row.map(|row| lineage::origin(view, &row)).transpose()? {
+            Some(Origin::Channel) => vec![CHANNELS],
+            Some(Origin::Group) => vec![DIRECT],
             None if target <= ZONES => Vec::new(),
             // An app, a help desk or a hidden channel may be of either kind.
-            None => vec![CHANNELS, DIRECT],
+            None | Some(Origin::Unknown | Origin::Unrecorded) => vec![CHANNELS, DIRECT],
         };
         let app = view.row::<AppRecord>(Key::AppRecord(target))?.map(|row| row.app);
         let desk = crate::assistants::cases::get(view, channel)?.map(|case| case.desk);
-        let read = |target| Ok(view.row(Key::Policy(target))?.unwrap_or_default());
+        let read = |target| Ok((target, view.row(Key::Policy(target))?.unwrap_or_default()));
         Ok(Self {
             defaults: defaults.into_iter().map(read).collect::<Read<_>>()?,
             overrides: app.into_iter().chain(desk).chain([target]).map(read).collect::<Read<_>>()?,
+            continued: Vec::new(),
         })
     }
 
     /// The periods at a time.
     #[must_use]
     pub fn at(&self, at_ms: u64) -> RetentionPeriods {
-        let apply = |inherited: RetentionPeriods, policy: &Arc<Policy>| {
-            let all = policy.schedules.iter().map(|schedule| schedule.at(at_ms).unwrap_or(inherited));
-            all.reduce(RetentionPeriods::longest).unwrap_or(inherited)
+        let defaults = self.defaults.iter().map(|(_, policy)| apply(RetentionPeriods::default(), policy, at_ms));
+        let inherited = defaults.chain(self.continued.iter().map(|chain| chain.at(at_ms)));
+        let inherited = inherited.reduce(RetentionPeriods::longest).unwrap_or_default();
+        self.overrides.iter().fold(inherited, |inherited, (_, policy)| apply(inherited, policy, at_ms))
+    }
+
+    fn policies(&self) -> impl Iterator<Item = &(u64, Arc<Policy>)> {
+        self.continued.iter().chain([self]).flat_map(|chain| chain.defaults.iter().chain(&chain.overrides))
+    }
+
+    /// The target of the most specific policy that sets the period of expiry at a time.
+    #[must_use]
+    pub fn rule(&self, at_ms: u64) -> u64 {
+        let days = self.at(at_ms).delete_after_days;
+        let sets = |policy: &Policy| {
+            policy.schedules.iter().filter_map(|one| one.at(at_ms)).any(|periods| periods.delete_after_days == days)
         };
-        let defaults = self.defaults.iter().map(|policy| apply(RetentionPeriods::default(), policy));
-        self.overrides.iter().fold(defaults.reduce(RetentionPeriods::longest).unwrap_or_default(), apply)
+        let found = self.policies().filter(|(_, policy)| sets(policy)).last().or(self.defaults.first());
+        found.map_or(CHANNELS, |(target, _)| *target)
+    }
+
+    /// When one of its policies was last changed.
+    #[must_use]
+    pub fn changed_ms(&self) -> u64 {
+        self.policies().map(|(_, policy)| policy.changed_ms).max().unwrap_or(0)
     }
 
     /// When the periods next change.
     #[must_use]
     pub fn next_change_ms(&self, now_ms: u64) -> Option<u64> {
-        let times = self.defaults.iter().chain(&self.overrides).flat_map(|policy| &policy.schedules);
+        let times = self.policies().flat_map(|(_, policy)| &policy.schedules);
         times.map(|schedule| schedule.from_ms).filter(|ms| *ms > now_ms && self.at(*ms) != self.at(now_ms)).min()
     }
 }
@@ -122,7 +157,7 @@ pub fn immediate(change: &PolicyChange, changed_ms: u64) -> Policy {
 pub fn is_shorter(view: &dyn View, change: &PolicyChange, now_ms: u64) -> Read<bool> {
     let mut chain = Chain::of(view, change.target)?;
     let at_ms = clock::trusted_ms(view, now_ms)?;
-    let (old, own) = (chain.at(at_ms), chain.overrides.pop().unwrap_or_default());
+    let (old, own) = (chain.at(at_ms), chain.overrides.pop().unwrap_or_default().1);
     let shortens = |new: RetentionPeriods| new.longest(old) != new;
     // The cases of a help desk inherit from the apps of their visitors, which the chain does not have.
     let is_inherited = own.schedules.is_empty() || own.schedules.iter().any(|one| one.at(at_ms).is_none());

@@ -1,40 +1,40 @@
-//! Preservation: compares the rows before and after a command, and copies aside whatever covered evidence has disappeared.
+//! Stores and discards evidence. A row is found by its content, so storing it again changes nothing.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::sync::Arc;
 
 use prost::Message as _;
 
 use super::commands::Evidence;
 use super::coverage::Coverage;
-use super::row::{Preserved, PreservedKind, Removal};
-use super::{clock, floor, holds, note_removal, scan, update_state};
-use crate::chat::{Context, Ruled, files, polls, reactions};
+use super::row::{EarlyExpiry, Preserved, PreservedKind};
+use super::{clock, note_removal, removals, update_state};
+use crate::chat::{Context, Ruled, files};
 use crate::command::FilePlace;
 use crate::ids::{ChannelId, ID_EPOCH_MS, UserId, first_id_at};
 use crate::keys::Key;
-use crate::rows::{Message, PressResult, Reactions, Reactor, Reference, Value};
+use crate::machine::has_fifth_rules;
+use crate::rows::{File, Reference, Value};
 use crate::sites::{self, Read};
-use crate::view::{View, ViewExt, Write};
-
-type Place = (ChannelId, u64);
+use crate::view::{View, ViewExt};
 
 /// The lower bits of a slot come from a hash of the content, and the rest from the time in the message's ID.
 const SLOTS_PER_MS: u64 = first_id_at(ID_EPOCH_MS + 1);
 
 /// The coverage of each conversation, read once.
-pub(super) struct Coverages {
+pub(crate) struct Coverages {
     read: fn(&dyn View, ChannelId, u64) -> Read<Coverage>,
     now_ms: u64,
     known: BTreeMap<ChannelId, Coverage>,
 }
 
 impl Coverages {
-    pub(super) fn new(read: fn(&dyn View, ChannelId, u64) -> Read<Coverage>, now_ms: u64) -> Self {
+    pub(crate) fn new(read: fn(&dyn View, ChannelId, u64) -> Read<Coverage>, now_ms: u64) -> Self {
         Self { read, now_ms, known: BTreeMap::new() }
     }
 
-    pub(super) fn of(&mut self, view: &dyn View, channel: ChannelId) -> Read<&Coverage> {
+    pub(crate) fn of(&mut self, view: &dyn View, channel: ChannelId) -> Read<&Coverage> {
         Ok(match self.known.entry(channel) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert((self.read)(view, channel, self.now_ms)?),
@@ -51,14 +51,27 @@ impl Preserved {
     }
 
     /// What identifies its text, whatever else the version had and however it was removed.
-    fn text(&self) -> Self {
+    pub(crate) fn text(&self) -> Self {
         let Self { kind, message, author, written_ms, choices, .. } = *self;
         Self { kind, message, author, written_ms, choices, body: self.body.clone(), ..Self::default() }
     }
 
-    fn without_content(&self) -> Self {
-        let Self { message, root, author, created_ms, removal, removed_by, .. } = *self;
-        Self { message, root, author, created_ms, removal, removed_by, ..Self::default() }
+    pub(super) fn without_content(&self) -> Self {
+        let Self { message, root, author, created_ms, removal, removed_by, is_early, .. } = *self;
+        Self { message, root, author, created_ms, removal, removed_by, is_early, ..Self::default() }
+    }
+
+    /// Whether only the fifth rules write it.
+    pub(crate) const fn needs_fifth_rules(&self) -> bool {
+        self.is_early || self.kind > PreservedKind::Reaction as i32
+    }
+
+    /// Whether it would include another if it had the content of its absent files.
+    fn may_include(&self, other: &Self) -> bool {
+        self.includes(other) || {
+            let files = [&self.files[..], &self.absent_files].concat();
+            !self.absent_files.is_empty() && Self { files, ..self.clone() }.includes(other)
+        }
     }
 
     /// Whether it has all the content of another.
@@ -73,22 +86,26 @@ impl Preserved {
     }
 }
 
-/// Where to store evidence; `None` if it is stored already.
-fn free_slot(view: &dyn View, channel: ChannelId, row: &Preserved) -> Read<Option<u64>> {
+/// The slot of the first row that `matches`, or else a free one.
+fn find(
+    view: &dyn View,
+    channel: ChannelId,
+    row: &Preserved,
+    matches: fn(&Preserved, &Preserved) -> bool,
+) -> Read<(u64, Option<Arc<Preserved>>)> {
     let hash = sites::name::hash(&row.text().encode_to_vec());
     let mut slot = row.message - row.message % SLOTS_PER_MS + hash % SLOTS_PER_MS;
-    while let Some(other) = view.row::<Preserved>(Key::Preserved(channel, slot))? {
-        if other.includes(row) {
-            return Ok(None);
+    loop {
+        match view.row::<Preserved>(Key::Preserved(channel, slot))? {
+            Some(other) if !matches(&other, row) => slot = slot.wrapping_add(1),
+            found => return Ok((slot, found)),
         }
-        slot = slot.wrapping_add(1);
     }
-    Ok(Some(slot))
 }
 
 /// Whether this evidence is stored.
 pub fn is_preserved(view: &dyn View, channel: ChannelId, row: &Preserved) -> Read<bool> {
-    Ok(free_slot(view, channel, row)?.is_none())
+    Ok(find(view, channel, row, Preserved::includes)?.1.is_some())
 }
 
 /// Stores evidence unless it is stored already. `has_content` says whether a file that this command has released was at this site.
@@ -103,131 +120,40 @@ pub(crate) fn store(
         let is_here = ctx.changes.get(&key)?.is_some() || has_content(&key)?;
         if is_here { &mut row.files } else { &mut row.absent_files }.push(file);
     }
-    let Some(slot) = free_slot(&ctx.changes, channel, &row)? else { return Ok(()) };
-    row.files.iter().try_for_each(|file| files::refer(ctx, file))?;
-    let removed_ms = if row.removed_ms > 0 { row.removed_ms } else { ctx.now_ms };
-    ctx.changes.replace(Key::Preserved(channel, slot), None, Preserved { removed_ms, ..row });
-    Ok(update_state(ctx, |state| state.preserved += 1)?)
+    insert(ctx, channel, row, &mut files::refer).map(drop)
 }
 
-pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write], actor: u64) -> Ruled<()> {
-    let mut found = memberships(ctx, writes, actor)?;
-    let (view, mut coverages) = (&ctx.changes, Coverages::new(Coverage::of, ctx.now_ms));
-    // The changed messages by ID: their channel, their place, and a row without content.
-    let mut changed = BTreeMap::new();
-    for write in writes {
-        if let Some(Value::Conflict(row)) = write.before.as_ref().or(write.after.as_ref()) {
-            found.extend(crate::merge::conflicting_version(before, row)?);
-        }
-        let (Key::Message(stream, seq) | Key::Tally(stream, seq) | Key::Reactions(stream, seq)) = write.key else {
-            continue;
-        };
-        let channel = floor::channel_of(before, stream)?;
-        if coverages.of(view, channel)?.is_empty() {
-            continue;
-        }
-        let [old, new] = [before, view].map(|view| view.row::<Message>(Key::Message(stream, seq)));
-        let (Some(old), Some(new)) = (old?.filter(|row| row.deleted_ms == 0), new?) else { continue };
-        let removal = match new.deleted_ms {
-            0 => Removal::Edited,
-            _ if new.is_stub() => Removal::Expired,
-            _ => Removal::Deleted,
-        };
-        let removed_by = if actor == 0 { sites::evidence::last_writer(view, stream, old.id)? } else { actor };
-        let version = sites::evidence::version(before, (stream, seq), &old)?;
-        let version = Preserved { removal: removal.into(), removed_by, ..version };
-        changed.insert(old.id, (channel, (stream, seq), version.without_content()));
-        if new.deleted_ms > 0 || old != new && !sites::evidence::version(view, (stream, seq), &new)?.includes(&version)
-        {
-            found.push((channel, version));
-        }
+/// Stores evidence, or adds to a stored row what it lacks. `refer` counts each new reference to a file. Returns the slot if it changed.
+pub(crate) fn insert(
+    ctx: &mut Context<'_>,
+    channel: ChannelId,
+    row: Preserved,
+    refer: &mut dyn FnMut(&mut Context<'_>, &File) -> Ruled<()>,
+) -> Ruled<Option<u64>> {
+    let matches = if has_fifth_rules(&ctx.changes)? { Preserved::may_include } else { Preserved::includes };
+    let (slot, old) = find(&ctx.changes, channel, &row, matches)?;
+    if row.is_early && old.as_ref().is_none_or(|old| !old.is_early) {
+        let EarlyExpiry { records, newest_ms } = *ctx.changes.row(Key::EarlyExpiry(channel))?.unwrap_or_default();
+        let early = EarlyExpiry { records: records + 1, newest_ms: newest_ms.max(row.created_ms) };
+        ctx.changes.put(Key::EarlyExpiry(channel), early)?;
     }
-    for write in view.writes().iter().filter(|_| !changed.is_empty()) {
-        if let Key::Earlier(id, _) | Key::Vote(id, _) | Key::Press(id, _) | Key::Reactor(id, _) = write.key
-            && let Some((channel, place, about)) = changed.get(&id).filter(|_| write.before != write.after)
-        {
-            found.extend(lost_part(before, write, *place, about.clone())?.map(|row| (*channel, row)));
-        }
-    }
-    for (channel, row) in found {
-        if coverages.of(&ctx.changes, channel)?.covers(&row) {
-            store(ctx, channel, row, &|key| Ok(before.get(key)?.is_some()))?;
-        }
-    }
-    Ok(())
-}
-
-/// The joins and leaves among some writes. A conversation stays covered after a held person has left it.
-fn memberships(ctx: &mut Context<'_>, writes: &[Write], actor: u64) -> Read<Vec<(ChannelId, Preserved)>> {
-    let (mut found, at_ms) = (Vec::new(), ctx.now_ms);
-    let has_left = writes.iter().any(|write| matches!(write.key, Key::Member(..)) && write.after.is_none());
-    // A released hold counts too, because another site may have extended it.
-    let holds = if has_left { holds::all(&ctx.changes)? } else { Vec::new() };
-    for write in writes {
-        let Key::Member(channel, user) = write.key else { continue };
-        if write.after.is_none() && holds.iter().any(|(_, hold)| hold.names(user.0)) {
-            ctx.changes.put(Key::HeldMember(channel, user), Reference { id: at_ms })?;
-        }
-        let (kind, written_ms) = match &write.after {
-            Some(Value::Member(row)) => (PreservedKind::Joined, row.joined_ms),
-            // Nobody leaves when a site hides a channel.
-            _ if ctx.changes.get(&Key::Channel(channel))?.is_none() => continue,
-            _ => (PreservedKind::Left, at_ms),
-        };
-        let row = Preserved { kind: kind.into(), message: ctx.id, author: user.0, ..Preserved::default() };
-        found.push((channel, Preserved { created_ms: written_ms, written_ms, removed_by: actor, ..row }));
-    }
-    Ok(found)
-}
-
-/// All that the removal of a message would preserve.
-pub fn evidence_in(view: &dyn View, place: Place, row: &Message) -> Read<Vec<Preserved>> {
-    if row.deleted_ms > 0 {
-        return Ok(Vec::new());
-    }
-    let (version, id) = (sites::evidence::version(view, place, row)?, row.id);
-    let [first, last] = [0, u64::MAX]
-        .map(|at| [Key::Earlier(id, at), Key::Vote(id, UserId(at)), Key::Press(id, at), Key::Reactor(id, UserId(at))]);
-    let (about, mut found) = (version.without_content(), vec![version]);
-    for part in first.into_iter().zip(last).flat_map(|(first, last)| scan::values(view, first..=last)) {
-        let (key, value) = part?;
-        found.extend(lost_part(view, &Write { key, before: Some(value), after: None }, place, about.clone())?);
-    }
-    Ok(found)
-}
-
-/// The evidence in a changed row that belongs to a message.
-fn lost_part(before: &dyn View, write: &Write, place: Place, about: Preserved) -> Read<Option<Preserved>> {
-    let part = |kind: PreservedKind, UserId(author), written_ms, body| Preserved {
-        kind: kind.into(),
-        author,
-        written_ms,
-        body,
-        ..about.clone()
+    let Some(old) = old else {
+        row.files.iter().try_for_each(|file| refer(ctx, file))?;
+        let removed_ms = if row.removed_ms > 0 { row.removed_ms } else { ctx.now_ms };
+        ctx.changes.replace(Key::Preserved(channel, slot), None, Preserved { removed_ms, ..row });
+        update_state(ctx, |state| state.preserved += 1)?;
+        return Ok(Some(slot));
     };
-    Ok(match (write.key, &write.before) {
-        (_, Some(Value::Earlier(old))) => {
-            let text = part(PreservedKind::Version, UserId(about.author), old.at_ms, old.body.clone());
-            Some(Preserved { removal: Removal::Edited.into(), removed_by: about.author, ..text })
-        }
-        (Key::Vote(_, user), Some(Value::Vote(old))) if old.choices != 0 => {
-            let vote =
-                Preserved { choices: old.choices, ..part(PreservedKind::Vote, user, old.at_ms, old.note.clone()) };
-            polls::of_message(before, place)?.filter(|poll| !poll.anonymous).map(|_| vote)
-        }
-        (Key::Press(message, id), Some(Value::Press(old))) => {
-            let notice = before.row::<PressResult>(Key::PressResult(message, id))?.unwrap_or_default().notice.clone();
-            let press = part(PreservedKind::Press, UserId(old.user), old.at_ms, notice);
-            Some(Preserved { press: Some(old.input.clone()), ..press })
-        }
-        (Key::Reactor(_, user), Some(Value::Reactor(old))) => {
-            let kept = if let Some(Value::Reactor(new)) = &write.after { new.slots } else { 0 };
-            let all = before.row::<Reactions>(Key::Reactions(place.0, place.1))?.unwrap_or_default();
-            let lost = reactions::chosen(&all, &Reactor { slots: old.slots & !kept }).join(" ");
-            (!lost.is_empty()).then(|| part(PreservedKind::Reaction, user, about.created_ms, lost))
-        }
-        _ => None,
-    })
+    let mut new = Preserved { is_early: old.is_early || row.is_early, ..(*old).clone() };
+    for file in new.absent_files.extract_if(.., |file| row.files.contains(file) && !old.files.contains(file)) {
+        refer(ctx, &file)?;
+        new.files.push(file);
+    }
+    if new == *old {
+        return Ok(None);
+    }
+    ctx.changes.put(Key::Preserved(channel, slot), new)?;
+    Ok(Some(slot))
 }
 
 /// Stores evidence from a diverged tail. Its files come with the tail's other files.
@@ -242,7 +168,7 @@ pub(super) fn store_late(ctx: &mut Context<'_>, Evidence { channel, rows, held_m
 /// Keeps the name and hash of a lost file, and gives up the reference to its content.
 pub(super) fn write_off(ctx: &mut Context<'_>, place: &FilePlace) -> Ruled<()> {
     let key = Key::Preserved(ChannelId(place.of), place.seq);
-    let Some(mut row) = ctx.changes.row::<Preserved>(key)?.map(std::sync::Arc::unwrap_or_clone) else { return Ok(()) };
+    let Some(mut row) = ctx.changes.row::<Preserved>(key)?.map(Arc::unwrap_or_clone) else { return Ok(()) };
     for file in row.files.extract_if(.., |file| file.hash == place.hash) {
         files::let_go(ctx, &file)?;
         row.absent_files.push(file);
@@ -253,16 +179,17 @@ pub(super) fn write_off(ctx: &mut Context<'_>, place: &FilePlace) -> Ruled<()> {
 /// Removes the rows that have not been covered during the notice period.
 pub(super) fn discard(ctx: &mut Context<'_>, keys: &[Key]) -> Ruled<()> {
     clock::require_running(ctx)?;
-    let mut coverages = Coverages::new(Coverage::recent, ctx.now_ms);
+    let (mut coverages, mut counts) = (Coverages::new(Coverage::recent, ctx.now_ms), BTreeMap::new());
     for key in keys {
         if let (Key::Preserved(channel, _), Some(Value::Preserved(row))) = (*key, ctx.changes.get(key)?)
             && !coverages.of(&ctx.changes, channel)?.covers(&row)
         {
             row.files.iter().try_for_each(|file| files::let_go(ctx, file))?;
             ctx.changes.delete(*key)?;
+            *counts.entry(channel).or_default() += 1;
             update_state(ctx, |state| state.preserved = state.preserved.saturating_sub(1))?;
             note_removal(ctx)?;
         }
     }
-    Ok(())
+    counts.into_iter().try_for_each(|(channel, count)| Ok(removals::count_discarded(ctx, channel, count)?))
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::commands::{ExpiredMessage, Finish};
 use super::row::{Floor, Trimmed};
-use super::{floor, note_removal, scan, update_state};
+use super::{floor, note_removal, removals, scan, update_state};
 use crate::chat::parts::MessageContent;
 use crate::chat::{Context, Ruled, channels, messages};
 use crate::event::Event;
@@ -45,17 +45,19 @@ pub(super) fn expire(ctx: &mut Context<'_>, messages: &[ExpiredMessage]) -> Rule
     for run in messages.chunk_by(|one, next| one.stream == next.stream) {
         let stream = ChannelId(run.first().map_or(0, |first| first.stream));
         let channel = floor::channel_of(&ctx.changes, stream)?;
-        let selection = Selection::of(&ctx.changes, channel)?;
+        let (selection, mut sent_ms) = (Selection::of(&ctx.changes, channel)?, Vec::new());
         for &ExpiredMessage { seq, id, .. } in run {
             let row = ctx.changes.row::<Message>(Key::Message(stream, seq))?;
             let Some(row) = row.filter(|row| row.id == id && selection.includes(row)) else { continue };
             if is_site {
                 expiry::forget_message(ctx, (stream, seq), &row)?;
             }
+            sent_ms.extend((row.deleted_ms == 0).then_some(row.created_ms));
             make_stub(ctx, (stream, seq), row)?;
             ctx.events.push(Event::MessagePurged { channel, stream, seq, id });
             count += 1;
         }
+        removals::count_expired(ctx, channel, &sent_ms)?;
     }
     update_state(ctx, |state| (state.purge_index, state.purged) = (index, state.purged + count))?;
     Ok(note_removal(ctx)?)

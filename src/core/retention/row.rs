@@ -101,6 +101,32 @@ pub enum PreservedKind {
     Left = 4,
     /// A user's reactions. The body has the emoji.
     Reaction = 5,
+    /// The author confirmed the message.
+    Confirmation = 6,
+    /// The author pinned the message.
+    Pin = 7,
+    /// The author reported the message. The body is their comment, and `choices` the reason.
+    Report = 8,
+    /// The author decided a report. `choices` is 1 if the message was deleted for it.
+    ReportDecision = 9,
+    /// The result of a closed anonymous poll. The body has the counts, separated by spaces.
+    PollResult = 10,
+    /// The body is the conversation's name until the author changed it.
+    Name = 11,
+    /// The same for its topic.
+    Topic = 12,
+    /// The file is the conversation's picture until then.
+    Picture = 13,
+    /// The body has the author's display name and username until then, on a line each. It belongs to no conversation.
+    PersonName = 14,
+}
+
+impl PreservedKind {
+    /// Whether it is about a conversation or a person, and not about a message.
+    #[must_use]
+    pub const fn is_change(self) -> bool {
+        matches!(self, Self::Joined | Self::Left | Self::Name | Self::Topic | Self::Picture | Self::PersonName)
+    }
 }
 
 /// Why something left the chat.
@@ -116,13 +142,13 @@ pub enum Removal {
     Expired = 2,
 }
 
-/// Evidence that has left the chat. It stays at its site, and only e-discovery reads it.
+/// Evidence that has left the chat. Only e-discovery reads it.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Preserved {
     /// What it records.
     #[prost(enumeration = "PreservedKind", tag = "1")]
     pub kind: i32,
-    /// The ID of the message; for a join or leave, of the log entry.
+    /// The ID of the message; for any other change, an ID with its time.
     #[prost(fixed64, tag = "2")]
     pub message: u64,
     /// For a reply: the ID of its thread's root.
@@ -164,9 +190,68 @@ pub struct Preserved {
     /// Who removed it; 0: the server or its operator.
     #[prost(fixed64, tag = "15")]
     pub removed_by: u64,
-    /// When it was removed at this site.
+    /// When it was removed at the site that preserved it first.
     #[prost(uint64, tag = "16")]
     pub removed_ms: u64,
+    /// Its message expired before the end of its period. It is covered until then.
+    #[prost(bool, tag = "17")]
+    pub is_early: bool,
+}
+
+/// What a private channel without people of its own was created as. Of two values, the later variant applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
+#[repr(i32)]
+pub enum Origin {
+    /// Nothing is recorded, so its row decides.
+    Unrecorded = 0,
+    /// A channel.
+    Channel = 1,
+    /// It had lost all members before origins were recorded.
+    Unknown = 2,
+    /// A group message.
+    Group = 3,
+}
+
+/// The facts about a conversation that decide its coverage, and that its row can lose.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Lineage {
+    /// What it was created as.
+    #[prost(enumeration = "Origin", tag = "1")]
+    pub origin: i32,
+    /// The conversations whose imported history it holds, sorted.
+    #[prost(fixed64, repeated, tag = "2")]
+    pub continues: Vec<u64>,
+}
+
+/// Messages of a channel that are kept as evidence, because they expired before the end of their period.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct EarlyExpiry {
+    /// The number of preserved records.
+    #[prost(uint64, tag = "1")]
+    pub records: u64,
+    /// When the newest of those messages was sent.
+    #[prost(uint64, tag = "2")]
+    pub newest_ms: u64,
+}
+
+/// What has been removed under one policy.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct Removals {
+    /// Expired messages.
+    #[prost(uint64, tag = "1")]
+    pub messages: u64,
+    /// When the oldest of them was sent.
+    #[prost(uint64, tag = "2")]
+    pub oldest_ms: u64,
+    /// When the newest was.
+    #[prost(uint64, tag = "3")]
+    pub newest_ms: u64,
+    /// Discarded evidence.
+    #[prost(uint64, tag = "4")]
+    pub discarded: u64,
+    /// The periods in effect.
+    #[prost(message, required, tag = "5")]
+    pub periods: RetentionPeriods,
 }
 
 /// Which messages of a channel and its threads have expired: those within both bounds. It only rises.

@@ -1,8 +1,8 @@
 //! One row of each kind.
 
 use super::row::{
-    Eviction, Floor, Hold, HoldNote, Policy, Preserved, PreservedKind, Removal, RetentionPeriods, RetentionState,
-    Schedule, Trimmed,
+    EarlyExpiry, Eviction, Floor, Hold, HoldNote, Lineage, Origin, Policy, Preserved, PreservedKind, Removal, Removals,
+    RetentionPeriods, RetentionState, Schedule, Trimmed,
 };
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -28,6 +28,7 @@ fn preserved() -> Preserved {
         removal: Removal::Expired.into(),
         removed_by: 9,
         removed_ms: 22,
+        is_early: false,
     }
 }
 
@@ -46,7 +47,14 @@ pub(crate) fn rows() -> Vec<Sample> {
         preserved: 5,
         requested_ms: 18,
     };
+    let removals =
+        Removals { messages: 3, oldest_ms: 18, newest_ms: 19, discarded: 2, periods: periods(30).unwrap_or_default() };
     vec![
+        ("lineage", Key::Lineage(channel), Lineage { origin: Origin::Group.into(), continues: vec![6] }.into()),
+        ("early_expiry", Key::EarlyExpiry(channel), EarlyExpiry { records: 3, newest_ms: 19 }.into()),
+        ("removals", Key::Removals(1), removals.into()),
+        ("evidence_due", Key::EvidenceDue(7), reference(3)),
+        ("extension_fill", Key::ExtensionFill(2), crate::sites::row::ExtensionFill { request: 9, row: 3 }.into()),
         ("retention_policy", Key::Policy(1), Policy { schedules, changed_ms: 20 }.into()),
         ("hold", Key::Hold(11), hold.into()),
         ("hold_note", Key::HoldNote(11), note.into()),

@@ -16,6 +16,26 @@ use crate::sites::Read;
 use crate::view::{View, ViewExt};
 
 impl SignInRules {
+    /// The stricter value of each rule. Of two lists of networks, those in both apply, or else the `later` list.
+    #[must_use]
+    pub(crate) fn stricter(self, later: Self) -> Self {
+        let lower = |one: u32, other: u32| if one == 0 || other == 0 { one.max(other) } else { one.min(other) };
+        let mut networks = self.admin_networks.clone();
+        networks.retain(|network| later.admin_networks.is_empty() || later.admin_networks.contains(network));
+        Self {
+            version: self.version.max(later.version),
+            password_classes: self.password_classes.max(later.password_classes),
+            password_days: lower(self.password_days, later.password_days),
+            password_history: self.password_history.max(later.password_history),
+            lock_failures: lower(self.lock_failures, later.lock_failures),
+            lock_minutes: self.lock_minutes.max(later.lock_minutes),
+            idle_minutes: lower(self.idle_minutes, later.idle_minutes),
+            unused_days: lower(self.unused_days, later.unused_days),
+            log_days: self.log_days.max(later.log_days),
+            admin_networks: if networks.is_empty() { later.admin_networks } else { networks },
+        }
+    }
+
     /// The preset for MLPS 2.0 level 3.
     pub const MLPS: Self = Self {
         version: 0,

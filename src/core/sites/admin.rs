@@ -8,7 +8,7 @@ use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION};
 use super::row::{Site, SiteIndexing, SiteKeys};
 use super::{Read, all, bit, cells, conflicts, export, files, journal, numbers, own, receive, values, verify, zones};
-use super::{one_way, peer, profile, takeover};
+use super::{extension, one_way, peer, profile, takeover};
 use crate::audit::Act;
 use crate::chat::messages::SentRings;
 use crate::chat::{Context, Reply, Ruled, users};
@@ -54,6 +54,7 @@ fn by_node(ledger: &mut Ledger<'_, '_>, rings: &mut SentRings, action: &Action) 
     match action {
         Action::Index(count) => export::index_existing(ledger, (*count as usize).max(1)),
         Action::Upgrade(()) => super::upgrade::run(ledger),
+        Action::RefillExtensions(()) => Ok(extension::fills::exchange_all(ledger)?),
         Action::Receive(received) => {
             require_peer(&ledger.site, received.site)?;
             require(!ledger.site.paused, RefusalCode::SitePaused)?;
@@ -121,6 +122,7 @@ fn init(ledger: &mut Ledger<'_, '_>, Init { site, keys }: &Init) -> Ruled<Json> 
     ledger.site.indexing = true;
     ledger.ctx.changes.put(Key::SiteKeys, keys.clone())?;
     ledger.ctx.changes.put(Key::SiteIndexing, SiteIndexing::default())?;
+    extension::fills::start(ledger)?;
     ledger.write(&Name::global(Kind::Site, 0), values::encode(site))?;
     Ok(json!({ "name": site.name }))
 }
@@ -187,6 +189,7 @@ fn join(ledger: &mut Ledger<'_, '_>, command: &Join) -> Ruled<Json> {
     ledger.site = Site { number: command.number, first_number: command.first_number, catching_up: true, ..ledger.site };
     ledger.ctx.changes.put(Key::SiteKeys, command.keys.clone())?;
     crate::indexes::build::start_empty(ledger.ctx)?;
+    extension::fills::start(ledger)?;
     for fact in &command.sites {
         ledger.merge(&fact.name, &fact.cell, false)?;
     }

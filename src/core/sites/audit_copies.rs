@@ -103,3 +103,9 @@ pub fn page(view: &dyn View, sites: &[u32], before: u64, limit: usize) -> Read<V
     found.truncate(limit);
     Ok(found)
 }
+
+/// The copies from a site with this time, and some earlier ones.
+pub(crate) fn at(view: &dyn View, site: u32, at_ms: u64) -> Read<Vec<Arc<Audit>>> {
+    let found = page(view, &[site], (at_ms + 1) << ORDER_BITS, crate::limits::PAGE_CHUNK_ROWS)?;
+    Ok(found.into_iter().map(|(_, row)| row).collect())
+}

@@ -83,6 +83,12 @@ pub(super) fn may_write(view: &dyn View, site: &Site, number: u32, name: &Name, 
     Ok(!Cell::default().join(cell, name.kind().merge()).versions.is_empty())
 }
 
+/// Whether a branch may hand over evidence of what a user did in a channel.
+pub(super) fn may_preserve(view: &dyn View, site: &Site, number: u32, channel: u64, author: u64) -> Read<bool> {
+    let branch = Branch { view, site, number, is_lenient: true };
+    Ok(branch.holds(channel)? && branch.is_sender(channel, author)?)
+}
+
 impl Branch<'_> {
     fn holds(&self, scope: u64) -> Read<bool> {
         Ok(self.holds_now(scope)? || self.is_lenient && zones::is_leaving(self.view, self.number, scope)?)
@@ -201,9 +207,7 @@ impl Branch<'_> {
             Kind::Following => is_member()? || values::parse::<Option<bool>>(value) == Some(false),
             Kind::Message => self.may_send(name, value)?,
             Kind::Copy => self.has_sent(name)? && self.created(values::parse(value)),
-            Kind::Channel => {
-                values::decode::<rows::Channel>(value).map_or(Ok(false), |row| self.may_open(name.scope, &row))?
-            }
+            Kind::Channel => values::decode(value).map_or(Ok(false), |row| self.may_open(name.scope, &row))?,
             Kind::ChannelName | Kind::Topic => self.participants(name.scope)?.len() > 2,
             Kind::Pin | Kind::ClosedToAi => !self.participants(name.scope)?.is_empty(),
             Kind::Member => self.may_seat(name, value)?,
@@ -240,6 +244,7 @@ impl Branch<'_> {
             | Kind::Participants
             | Kind::FactorStep
             | Kind::Duplicate
+            | Kind::Extension
             | Kind::Read => false,
         })
     }

@@ -247,7 +247,7 @@ pub struct SiteCommand {
     /// What to do.
     #[prost(
         oneof = "Action",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 40, 55"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 40, 55, 56"
     )]
     pub action: Option<Action>,
 }
@@ -339,6 +339,9 @@ pub enum Action {
     /// Takes the next step of [`upgrade`](super::upgrade). Level 6.
     #[prost(message, tag = "55")]
     Upgrade(()),
+    /// Exchanges all extensions with the peers again. Level 7.
+    #[prost(message, tag = "56")]
+    RefillExtensions(()),
 }
 
 impl Join {
@@ -359,13 +362,14 @@ impl From<Action> for Command {
 }
 
 impl SiteCommand {
-    /// The command for display, without the values of users' own cells: password hashes, two-factor secrets, sessions.
+    /// The command for display, without the values of users' own cells: password hashes, two-factor secrets, sessions; and without evidence.
     #[must_use]
     pub fn without_secrets(&self) -> Self {
         let mut bare = self.clone();
         if let Some(Action::Receive(received)) = &mut bare.action {
             let secret =
                 received.packet.facts.iter_mut().filter(|fact| fact.name.kind().home() == super::name::Home::User);
+            let secret = secret.chain(&mut received.packet.extensions);
             secret.flat_map(|fact| &mut fact.cell.versions).for_each(|version| version.value = "[redacted]".into());
         }
         bare
@@ -389,6 +393,8 @@ impl SiteCommand {
                 crate::broker::Broker::level(link.broker.as_ref())
             }
             Some(Action::Upgrade(()) | Action::Replace(_)) => 6,
+            Some(Action::RefillExtensions(())) => 7,
+            Some(Action::Receive(received)) if !received.packet.extensions.is_empty() => 7,
             _ => 5,
         };
         facts("site", level, late)

@@ -1,19 +1,21 @@
 //! Concurrent administrative changes. A conflict is a cell with several different versions, so every site lists it, and one write ends it
 //! everywhere. Nothing here shows a secret or a direct or group conversation.
 
+use bytes::Bytes;
 use serde_json::{Value as Json, json};
 
 use super::commands::{Rename, Resolve};
 use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION};
 use super::row::{Site, SiteCell};
-use super::{Cell, Read, Version, cells, numbers, show, split, values, zones};
+use super::{Cell, Read, Stamp, Version, cells, numbers, security, show, split, values, zones};
 use crate::chat::{Ruled, users};
 use crate::ids::UserId;
 use crate::keys::{Key, name_hash};
 use crate::machine::has_fourth_rules;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Reference, Role};
+use crate::security::duties::is_separated;
 use crate::view::{Direction, View, ViewExt};
 
 /// An open conflict.
@@ -45,8 +47,8 @@ pub struct Choice {
 }
 
 pub(super) fn is_administrative(kind: Kind) -> bool {
-    let has_versions =
-        kind.merge() == holdfast_cells::Merge::Versions && !matches!(kind, Kind::Message | Kind::SignOut);
+    let has_versions = kind.merge() == holdfast_cells::Merge::Versions
+        && !matches!(kind, Kind::Message | Kind::SignOut | Kind::Extension);
     has_versions || matches!(kind, Kind::Site | Kind::SiteRemoved | Kind::SiteLost | Kind::HomeSite)
 }
 
@@ -56,6 +58,9 @@ pub(super) fn is_conversation(view: &dyn View, scope: u64) -> Read<bool> {
 
 /// A value as admins may see it.
 pub(super) fn redacted(view: &dyn View, name: &Name, value: &[u8]) -> Read<Json> {
+    if let Some(key) = security::key_of(view, name)? {
+        return Ok(security::describe(key, value));
+    }
     if let Some(field) = split::describe(name, value)
         && has_fourth_rules(view)?
     {
@@ -121,8 +126,26 @@ pub(super) fn update(ledger: &mut Ledger<'_, '_>, name: &Name, slot: u64, cell: 
     let is_split =
         cell.versions.len() > 1 && cell.versions.iter().all(|version| split::is_marked(kind, &version.value));
     let is_hidden = (is_split || !split::is_listed(name)) && has_fourth_rules(view)?;
-    let is_open = is_open && !is_hidden;
+    let is_open =
+        security::key_of(view, name)?.map_or(is_open && !is_hidden, |key| security::is_in_conflict(key, cell));
     ledger.set(Key::SiteConflict(name.scope, slot), is_open.then_some(Reference { id: slot })).map(drop)
+}
+
+/// The versions to choose from, and the value in effect. Sign-in rules that were merged one by one are a further choice.
+fn choices(view: &dyn View, site: &Site, SiteCell { name, cell, .. }: &SiteCell) -> Read<(Vec<Version>, Bytes)> {
+    let mut versions = cell.versions.clone();
+    let Some(key) = security::key_of(view, name)? else {
+        return Ok((versions, split::shown(name, cell).unwrap_or_else(|| values::shown(name, cell))));
+    };
+    let shown = security::shown(key, cell);
+    let same =
+        versions.iter().find(|version| security::describe(key, &version.value) == security::describe(key, &shown));
+    if let Some(value) = same.map(|version| version.value.clone()) {
+        return Ok((versions, value));
+    }
+    let stamp = Stamp { ms: cell.newest_ms(), site: site.number, hash: 0 };
+    versions.push(Version { stamp, value: shown.clone(), user: 0 });
+    Ok((versions, shown))
 }
 
 /// The first open conflicts in the scopes that this site holds.
@@ -132,7 +155,7 @@ pub fn list(view: &dyn View, site: &Site, limit: usize) -> Read<Vec<Conflict>> {
         let Key::SiteConflict(scope, slot) = key else { continue };
         let holds = zones::may_hold(view, site, site.number, scope)?;
         let Some(row) = view.row::<SiteCell>(Key::SiteCell(scope, slot))?.filter(|_| holds) else { continue };
-        let shown = split::shown(&row.name, &row.cell).unwrap_or_else(|| values::shown(&row.name, &row.cell));
+        let (versions, shown) = choices(view, site, &row)?;
         let kind = row.name.kind();
         let choice = |version: &Version| {
             Ok(Choice {
@@ -143,7 +166,7 @@ pub fn list(view: &dyn View, site: &Site, limit: usize) -> Read<Vec<Conflict>> {
                 in_effect: version.value == shown && kind != Kind::Placement,
             })
         };
-        let choices = row.cell.versions.iter().map(choice).collect::<Read<_>>()?;
+        let choices = versions.iter().map(choice).collect::<Read<_>>()?;
         found.push(Conflict { name: row.name.clone(), slot, digest: row.name.digest(&row.cell), choices });
     }
     Ok(found)
@@ -163,12 +186,17 @@ pub(super) fn resolve(ledger: &mut Ledger<'_, '_>, command: &Resolve) -> Ruled<J
     let row = row
         .filter(|row| is_open && row.name.digest(&row.cell) == command.digest)
         .ok_or(RefusalCode::ConflictNotFound)?;
-    let chosen = row.cell.versions.get(command.choice as usize).ok_or(RefusalCode::ConflictDecisionInvalid)?;
+    let versions = choices(view, &ledger.site, &row)?.0;
+    let chosen = versions.get(command.choice as usize).ok_or(RefusalCode::ConflictDecisionInvalid)?;
     let (name, kind) = (&row.name, row.name.kind());
     let mut roles = vec![view.row::<rows::User>(Key::User(UserId(name.user)))?.map_or(Role::Guest, |user| user.role())];
     match kind {
         Kind::Role => roles.extend(row.cell.versions.iter().map(|version| values::parse::<Role>(&version.value))),
         Kind::Zone | Kind::Placement | Kind::Directory => roles.push(Role::Owner),
+        // With separation on, a second holder has approved the request.
+        _ if matches!(security::key_of(view, name)?, Some(Key::Separation | Key::Duty(_))) && !is_separated(view)? => {
+            roles.push(Role::Owner);
+        }
         Kind::Setting if name.text == "two_factor/roles" => roles.push(Role::Owner),
         Kind::Setting if name.text.starts_with("directory/") && has_fourth_rules(view)? => roles.push(Role::Owner),
         _ => {}

@@ -1,5 +1,7 @@
 //! Versions of messages as evidence, including those that arrive in a packet and never become a row.
 
+use std::collections::BTreeSet;
+
 use holdfast_cells::Cell;
 
 use super::ids::unix_ms;
@@ -11,8 +13,7 @@ use super::superseded::{self, Superseded};
 use super::values::{MessageValue, decode};
 use super::{Read, cells, messages, own};
 use crate::chat::Ruled;
-use crate::ids::ChannelId;
-
+use crate::ids::{ChannelId, UserId};
 use crate::retention::coverage::Coverage;
 use crate::retention::row::{Preserved, Removal};
 use crate::retention::{self, preserve};
@@ -42,6 +43,26 @@ pub(crate) fn last_writer(view: &dyn View, stream: ChannelId, id: u64) -> Read<u
     Ok(cell.versions.last().map_or(0, |version| version.user))
 }
 
+/// When and by whom a cell was last written; `None` without sites.
+pub(crate) fn last_write(view: &dyn View, name: &Name) -> Read<Option<(u64, u64)>> {
+    Ok(cells::get(view, name)?.versions.last().map(|version| (version.stamp.ms, version.user)))
+}
+
+/// Whether a site knows a conversation as a direct or group message.
+pub(crate) fn has_participants(view: &dyn View, channel: ChannelId) -> Read<bool> {
+    super::conflicts::is_conversation(view, channel.0)
+}
+
+/// Whether a person has been a member at any site. The cell stays when they leave.
+pub(crate) fn has_member_cell(view: &dyn View, channel: ChannelId, user: UserId) -> Read<bool> {
+    cells::exists(view, &Name { user: user.0, ..Name::new(Kind::Member, channel.0) })
+}
+
+/// All those people.
+pub(crate) fn member_cells(view: &dyn View, channel: ChannelId) -> Read<BTreeSet<u64>> {
+    Ok(cells::of_kind(view, channel.0, Kind::Member)?.iter().map(|row| row.name.user).collect())
+}
+
 /// Preserves the covered versions in a received fact that this site does not show: they have expired, or lost to another change.
 pub(super) fn preserve_hidden(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &Cell) -> Ruled<()> {
     let is_superseded = superseded::is_named(name);
@@ -61,10 +82,13 @@ pub(super) fn preserve_hidden(ledger: &mut Ledger<'_, '_>, name: &Name, cell: &C
     for value in cell.versions.iter().map(|version| &version.value) {
         let value = if is_superseded { decode::<Superseded>(value).unwrap_or_default().message } else { value.clone() };
         let Some(value) = decode::<MessageValue>(&value).filter(|value| value.deleted_ms == 0) else { continue };
-        let row = Preserved { removal: removal.into(), ..of_value(name, value) };
-        if shown.as_ref().is_none_or(|shown| !shown.includes(&row))
-            && Coverage::of(ledger.view(), channel, ledger.ctx.now_ms)?.covers(&row)
-        {
+        let mut row = Preserved { removal: removal.into(), ..of_value(name, value) };
+        if shown.as_ref().is_some_and(|shown| shown.includes(&row)) {
+            continue;
+        }
+        let coverage = Coverage::of(ledger.view(), channel, ledger.ctx.now_ms)?;
+        row.is_early = removal == Removal::Expired && !is_superseded && coverage.is_unexpired(row.created_ms);
+        if coverage.covers(&row) {
             preserve::store(ledger.ctx, channel, row, &|_| Ok(false))?;
         }
     }

@@ -27,7 +27,7 @@ pub(crate) fn export(ctx: &mut Context<'_>, before: &dyn View) -> Ruled<()> {
 pub(crate) fn export_to_zone(ctx: &mut Context<'_>, before: &dyn View, zone: &str) -> Ruled<()> {
     let is_shared = |write: &&Write| match write.key {
         Key::Reactions(..) | Key::Tally(..) => true,
-        key => !matches!(fields::sharing(&key), Sharing::Local(_) | Sharing::Derived),
+        key => !matches!(fields::sharing(&key), Sharing::Local(_) | Sharing::Derived | Sharing::Extension),
     };
     let mut writes: Vec<Write> = ctx.changes.writes().iter().filter(is_shared).cloned().collect();
     let is_audited = || ctx.changes.writes().iter().any(|write| matches!(write.key, Key::Audit(_)));

@@ -24,6 +24,8 @@ pub(super) enum Sharing {
     Local(Drill),
     /// Each site computes it from shared records.
     Derived,
+    /// It travels as an [`extension`](super::extension), and has no stored cell.
+    Extension,
     /// Part of the cell of a message. It changes only together with the message's row.
     Message,
     /// Its fields are cells of these kinds, each of which says how it merges.
@@ -37,13 +39,10 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Message(..) | K::Files(..) | K::Extras(..) | K::Transcript(..) | K::Addition(..) => Sharing::Message,
         K::Settings | K::Welcome | K::FileRules | K::ChatRules | K::CardRules | K::FactorRules => Shared(&[C::Setting]),
         K::User(_) => Shared(&[C::Username, C::DisplayName, C::Locale, C::Role, C::Disabled, C::Account, C::Password]),
-        K::Session(_) => Shared(&[C::Session]),
-        K::SignOut(_) => Shared(&[C::SignOut]),
+        K::Session(_) => Shared(&[C::Session]), K::SignOut(_) => Shared(&[C::SignOut]),
         K::Factor(_) => Shared(&[C::FactorStep, C::RecoveryCode, C::Factor]),
-        K::Bot(_) => Shared(&[C::Bot]),
         K::App(_) => Shared(&[C::App]), K::AppKey(_) => Shared(&[C::AppKey]), K::AppRecord(_) => Shared(&[C::AppRecord]),
-        K::OpenBot(_) => Shared(&[C::OpenBot]),
-        K::Assistant(_) => Shared(&[C::Assistant]),
+        K::Bot(_) => Shared(&[C::Bot]), K::OpenBot(_) => Shared(&[C::OpenBot]), K::Assistant(_) => Shared(&[C::Assistant]),
         K::ClosedToAi(_) => Shared(&[C::ClosedToAi]), K::KeywordReplies(_) => Shared(&[C::KeywordReplies]),
         K::Case(_) => Shared(&[C::Case]), K::AwayReply(_) => Shared(&[C::AwayReply]),
         K::Link(_) => Shared(&[C::DirectoryLink]), K::Separation | K::Duty(_) | K::SignInRules => Shared(&[C::Setting]),
@@ -72,6 +71,9 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Planned(..) | K::PlanContent(..) => Shared(&[C::Plan]),
         K::Report(_) | K::OwnReport(..) => Shared(&[C::ReportClosed, C::Report]),
 
+        K::Preserved(..) | K::HeldMember(..) | K::Lineage(_) | K::ErasureProgress(_)
+        | K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Sharing::Extension,
+
         K::Username(_) | K::SessionToken(_) | K::UserSession(..) | K::ChannelName(_) | K::DirectPair(..) | K::GroupOf(_)
         | K::ChannelHead(_) | K::Sent(..) | K::Blob(_) | K::OwnFiles(..) | K::FileUsage(_) | K::Reactions(..)
         | K::SavedCount(_) | K::Thread(_) | K::Follower(..) | K::Call(..) | K::CallOfAll(..) | K::DueAt(..)
@@ -89,14 +91,14 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Outgoing(_) | K::AddressRules => Local(Compares(Function::OutgoingWebhooks)),
         K::SlashName(_) => Local(Compares(Function::SlashCommands)), K::AiSettings => Local(Compares(Function::Ai)),
         K::CallSettings => Local(Compares(Function::Calls)), K::SitePeer(_) => Local(Drill::Links),
-        K::ErasureScan | K::ErasureProgress(_) | K::ErasureTask(..) | K::LiveCall(..) => Local(Drill::NotNeeded),
+        K::ErasureScan | K::ErasureTask(..) | K::LiveCall(..) => Local(Drill::NotNeeded),
         K::Pair | K::Cluster | K::ClusterLayout | K::Site | K::OpenConflict(_) | K::RestoreChecklist => Local(Drill::Alarms),
         K::Invite(_) | K::InviteToken(_) | K::Audit(_) | K::TailMark(_) | K::Conflict(_) | K::ChannelAlias(_) | K::Rules | K::Approval(_) | K::ExportKey
-        | K::HoldSeen(_) | K::HeldMember(..) | K::Preserved(..) | K::PurgeDue(_) | K::Trimmed(_) | K::RetentionState | K::LastRemoval | K::Eviction(_)
+        | K::HoldSeen(_) | K::EarlyExpiry(_) | K::Removals(_) | K::EvidenceDue(_) | K::ExtensionFill(_) | K::PurgeDue(_) | K::Trimmed(_) | K::RetentionState | K::LastRemoval | K::Eviction(_)
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..) | K::Scrub | K::NodeScrub(_)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
-        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision | K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Local(Drill::NotNeeded),
+        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
         K::Probe(_) => Local(Drill::NotNeeded),
     }

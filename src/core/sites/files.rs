@@ -6,15 +6,17 @@ use std::sync::Arc;
 use super::ledger::Ledger;
 use super::name::{Kind, Name};
 use super::packet::{Fact, FileRequest};
-use super::row::{AwaitedFile, Site};
+use super::row::{AwaitedFile, Site, Source};
 use super::values::{self, MessageValue, PlanValue};
-use super::{Read, cells, fields, index, zones};
+use super::{Read, cells, extension, fields, index, zones};
 use crate::chat::contents::{self, Content};
 use crate::chat::files::{ALL, content_key, use_more};
 use crate::chat::{Context, Ruled};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
 use crate::limits::{PAGE_CHUNK_ROWS, SITE_FILE_CELLS_MAX};
+use crate::retention::row::Preserved;
+use crate::retention::scan;
 use crate::rows;
 use crate::view::{Direction, View, ViewExt};
 
@@ -39,6 +41,7 @@ pub fn page(view: &dyn View, first: &[u8]) -> Read<Vec<Arc<AwaitedFile>>> {
 /// Contents that this site has lost, as if they had not arrived.
 pub fn as_awaited(view: &dyn View, lost: &[Content]) -> Read<Vec<AwaitedFile>> {
     let (mut places, mut found) = (contents::places(view, lost)?, Vec::new());
+    let preserved = scan::preserved_uses(view, lost)?;
     for content in lost {
         let mut cells = Vec::new();
         for place in places.remove(&content.hash).into_iter().flatten().take(SITE_FILE_CELLS_MAX) {
@@ -50,6 +53,10 @@ pub fn as_awaited(view: &dyn View, lost: &[Content]) -> Read<Vec<AwaitedFile>> {
                     if place.seq == 0 { Key::Picture(place.of) } else { Key::Planned(UserId(place.of), place.seq) };
                 cells.extend(fields::of(view, key)?.into_iter().map(|(name, _)| name));
             }
+        }
+        for place in preserved.iter().filter(|place| *place.hash == content.hash).take(SITE_FILE_CELLS_MAX) {
+            let row = view.row::<Preserved>(Key::Preserved(ChannelId(place.of), place.seq))?.unwrap_or_default();
+            cells.push(extension::evidence_name(ChannelId(place.of), row.message));
         }
         let hash = content.hash.to_vec().into();
         found.push(AwaitedFile { hash, bytes: content.bytes, cells, demanded: true, ..AwaitedFile::default() });
@@ -63,22 +70,29 @@ pub(super) fn of_picture(row: &rows::Picture) -> Option<rows::File> {
 
 /// Notes that a cell is about to refer to files that may not be here.
 pub(super) fn expect(ledger: &mut Ledger<'_, '_>, name: &Name, files: &[rows::File]) -> Read<()> {
-    for file in files {
-        if ledger.view().get(&content_key(&file.hash))?.is_none() {
-            let (site, row) = (ledger.source.map_or(0, |source| source.site), ledger.source_row);
-            let new =
-                || AwaitedFile { hash: file.hash.clone(), bytes: file.bytes, site, row, ..AwaitedFile::default() };
-            let mut row = awaited(ledger.view(), &file.hash)?.map_or_else(new, Arc::unwrap_or_clone);
-            let mut cells = vec![name.clone()];
-            for other in row.cells.into_iter().filter(|other| other != name) {
-                cells.extend(refers_to(ledger.view(), &other, &file.hash)?.then_some(other));
-            }
-            cells.truncate(SITE_FILE_CELLS_MAX);
-            row.cells = cells;
-            ledger.ctx.changes.put(key(&file.hash), row)?;
-        }
+    files.iter().try_for_each(|file| expect_from(ledger.ctx, (ledger.source, ledger.source_row), name, file))
+}
+
+/// The same for one file, given the packet's source and the row of its journal.
+pub(super) fn expect_from(
+    ctx: &mut Context<'_>,
+    (source, row): (Option<Source>, u64),
+    name: &Name,
+    file: &rows::File,
+) -> Read<()> {
+    if ctx.changes.get(&content_key(&file.hash))?.is_some() {
+        return Ok(());
     }
-    Ok(())
+    let site = source.map_or(0, |source| source.site);
+    let new = || AwaitedFile { hash: file.hash.clone(), bytes: file.bytes, site, row, ..AwaitedFile::default() };
+    let mut row = awaited(&ctx.changes, &file.hash)?.map_or_else(new, Arc::unwrap_or_clone);
+    let mut cells = vec![name.clone()];
+    for other in row.cells.into_iter().filter(|other| other != name) {
+        cells.extend(refers_to(&ctx.changes, &other, &file.hash)?.then_some(other));
+    }
+    cells.truncate(SITE_FILE_CELLS_MAX);
+    row.cells = cells;
+    ctx.changes.put(key(&file.hash), row)
 }
 
 /// Counts a reference to a content if it is awaited, and returns whether it is.
@@ -103,8 +117,9 @@ pub(super) fn set_wanted(ctx: &mut Context<'_>, hash: &[u8], wanted: bool) -> Re
     ctx.changes.put(key(hash), AwaitedFile { demanded: wanted, rejected: !wanted, ..(*row).clone() })
 }
 
-fn of_value(kind: Kind, value: &[u8]) -> Vec<rows::File> {
-    match kind {
+fn of_value(name: &Name, value: &[u8]) -> Vec<rows::File> {
+    match name.kind() {
+        _ if extension::is_evidence(name) => values::decode::<Preserved>(value).unwrap_or_default().files,
         Kind::Message => values::decode::<MessageValue>(value).unwrap_or_default().files,
         Kind::Avatar | Kind::ChannelPicture => values::decode(value).iter().filter_map(of_picture).collect(),
         Kind::Plan => values::decode::<PlanValue>(value).and_then(|plan| plan.content).unwrap_or_default().files,
@@ -114,7 +129,7 @@ fn of_value(kind: Kind, value: &[u8]) -> Vec<rows::File> {
 
 /// The requests that the receiver of a fact would make, for the files up to a size.
 pub fn offers(fact: &Fact, bytes_max: u64) -> impl Iterator<Item = FileRequest> {
-    let files = of_value(fact.name.kind(), &fact.cell.latest()).into_iter().filter(move |file| file.bytes <= bytes_max);
+    let files = of_value(&fact.name, &fact.cell.latest()).into_iter().filter(move |file| file.bytes <= bytes_max);
     files.map(|file| FileRequest { hash: file.hash, cell: fact.name.clone(), ..FileRequest::default() })
 }
 
@@ -124,7 +139,8 @@ fn refers_to(view: &dyn View, name: &Name, hash: &[u8]) -> Read<bool> {
             Some(((id, seq), _)) => view.row::<rows::Files>(Key::Files(id, seq))?.unwrap_or_default().files.clone(),
             None => Vec::new(),
         },
-        kind => of_value(kind, &cells::value(view, name)?),
+        _ if extension::is_evidence(name) => extension::evidence_files(view, name)?,
+        _ => of_value(name, &cells::value(view, name)?),
     };
     Ok(files.iter().any(|file| file.hash == hash))
 }
@@ -134,6 +150,7 @@ pub fn may_have(view: &dyn View, site: &Site, peer: u32, request: &FileRequest) 
     // A thread's ID is no scope, and must not pass as a channel without a zone.
     let is_scope = index::scope(view, request.cell.scope)?.holders.is_some();
     Ok(is_scope
+        && !(extension::is_evidence(&request.cell) && site.is_branch(peer))
         && zones::may_hold(view, site, peer, request.cell.scope)?
         && refers_to(view, &request.cell, &request.hash)?)
 }
@@ -143,7 +160,9 @@ pub fn request(view: &dyn View, site: &Site, peer: u32, file: &AwaitedFile) -> R
     for cell in &file.cells {
         let request = FileRequest { hash: file.hash.clone(), cell: cell.clone(), ..FileRequest::default() };
         // A trusted site may still have the files of a channel that has moved away from it, and a branch those of its own messages.
-        let is_author = cell.kind() == Kind::Message && site.origin_of(cell.id) == peer;
+        let is_author = (cell.kind() == Kind::Message || extension::is_evidence(cell))
+            && site.origin_of(cell.id) == peer
+            || extension::is_evidence(cell) && file.site == peer;
         let holder = if site.is_branch(peer) && !is_author { peer } else { site.number };
         if may_have(view, site, holder, &request)? {
             return Ok(Some(request));

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use super::ledger::Ledger;
 use super::name::{Kind, Name, ORGANISATION};
 use super::values::{decode, encode};
-use super::{Read, cells, own};
+use super::{Read, cells, own, security};
 use crate::chat::user_groups::raise_revision;
 use crate::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use crate::ids::{ChannelId, UserId};
@@ -62,7 +62,10 @@ pub(super) fn key_of(name: &Name) -> Option<Key> {
 /// Sets the row of a cell, if it is one of these.
 pub(super) fn show(ledger: &mut Ledger<'_, '_>, name: &Name) -> crate::chat::Ruled<()> {
     let Some(key) = key_of(name) else { return Ok(()) };
-    let value = cells::value(ledger.view(), name)?;
+    let value = match security::key_of(ledger.view(), name)? {
+        Some(_) => security::shown(key, &cells::get(ledger.view(), name)?),
+        None => cells::value(ledger.view(), name)?,
+    };
     let row = match key {
         Key::Importing(_) => decode::<crate::chat::history::row::Importing>(&value).map(Value::from),
         Key::UserGroup(_) => decode::<UserGroup>(&value).map(Value::from),

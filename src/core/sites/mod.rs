@@ -14,6 +14,7 @@ pub mod eviction;
 pub mod evidence;
 pub mod expiry;
 mod export;
+pub mod extension;
 mod fields;
 pub mod files;
 pub(crate) mod groups;
@@ -39,6 +40,7 @@ pub mod row;
 pub mod safe;
 #[cfg(any(test, feature = "test-support"))]
 pub mod samples;
+mod security;
 pub mod sender;
 mod settings;
 mod show;

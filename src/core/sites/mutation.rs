@@ -57,6 +57,16 @@ pub enum Mutation {
     TrustClock,
     /// A scope outside the zone is erased before a holder has confirmed it.
     EvictUnconfirmed,
+    /// Coverage follows a conversation's present row and members.
+    PresentShape,
+    /// A peer's clock is a witness although it is not verified, and a joining site verifies its own first date.
+    AnyWitness,
+    /// What a floor removes within this site's own period is not preserved.
+    ObeyFloor,
+    /// Only texts, votes, presses, reactions, joins and leaves are preserved.
+    OnlyTexts,
+    /// Evidence stays at its site, and a drill does not compare it.
+    LocalEvidence,
 }
 
 #[cfg(feature = "test-support")]

@@ -189,6 +189,8 @@ kinds! {
     94 DrillRequest: Everywhere, Latest;
     /// The answer.
     95 DrillAnswer: Everywhere, Latest;
+    /// Any newer sort of data, named by `text`. `extension/` has the rules.
+    96 Extension: Everywhere, Versions;
 }
 
 /// Bits of a slot that come from the hash of the name. The kind is above them.
@@ -284,6 +286,8 @@ impl Name {
     pub(super) fn digest(&self, cell: &Cell) -> u64 {
         match &cell.versions[..] {
             [] if *cell == Cell::default() => return 0,
+            // Not every holder of the scope gets it.
+            _ if self.kind() == Kind::Extension => return 0,
             [only] if self.kind() == Kind::Message && cell.is_initial() => {
                 return self.digest_of_unchanged(&only.value);
             }

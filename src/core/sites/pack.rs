@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use prost::Message as _;
 
+use super::extension::{self, SORTS};
 use super::journal::{self, EVERYTHING};
 use super::mutation::Mutation;
 use super::name::{Kind, Lane, Name, ORGANISATION};
@@ -14,7 +15,7 @@ use super::{Read, bit, branch, cells, index, messages, own, peer, zones};
 use crate::ids::ChannelId;
 use crate::keys::Key;
 use crate::limits::{PAGE_CHUNK_ROWS, SITE_PACK_MESSAGES, SITE_SCOPES_LISTED_MAX};
-use crate::retention::floor;
+use crate::retention::{floor, scan};
 use crate::rows::{ChannelHead, Reference};
 use crate::view::{Direction, View, ViewExt};
 
@@ -77,6 +78,7 @@ pub fn pack(view: &dyn View, request: Request) -> Read<Option<Packet>> {
             packet.facts.append(&mut chat.facts);
             control.left_out.append(&mut chat.left_out);
         }
+        packet.extensions = packet.facts.extract_if(.., |fact| fact.name.kind() == Kind::Extension).collect();
         if request.room.control > 0 {
             upto.head = control.site.head;
         }
@@ -199,11 +201,7 @@ impl<'a> Reader<'a> {
     fn item(&mut self, lane: Lane, row: &JournalRow, item: &Item) -> Read<bool> {
         let index = self.cursor.row;
         if let Some(peer) = item.fill_for {
-            return if peer == self.peer && index >= self.state.filled {
-                self.fill(lane, item.scope)
-            } else {
-                Ok(true)
-            };
+            return if peer == self.peer && index >= self.state.filled { self.fill(lane, item) } else { Ok(true) };
         }
         if self.filled(item.scope)?.is_none_or(|filled| index <= filled) {
             return Ok(true);
@@ -214,6 +212,11 @@ impl<'a> Reader<'a> {
             if self.left_out.insert(source.head) {
                 self.room = self.room.saturating_sub(source.head.encoded_len());
             }
+            return Ok(true);
+        }
+        if let Some(sort) = (item.sort as usize).checked_sub(1).and_then(|at| SORTS.get(at)) {
+            let row = (sort.key)(item.scope, item.slot).map(|key| self.view.get(&key)).transpose()?.flatten();
+            row.and_then(|row| sort.fact(item.scope, item.slot, &row)).map(|fact| self.push(fact)).transpose()?;
             return Ok(true);
         }
         if item.count > 0 {
@@ -242,7 +245,11 @@ impl<'a> Reader<'a> {
 
     fn push(&mut self, mut fact: Fact) -> Read<()> {
         self.room = self.room.saturating_sub(fact.encoded_len());
-        if self.site.is_branch(self.site.number) && !fact.begins_fill && self.state.recovery == 0 {
+        if fact.name.kind() == Kind::Extension {
+            if !extension::may_send(self.view, &self.site, [self.site.number, self.peer], &fact.name, &fact.cell)? {
+                return Ok(());
+            }
+        } else if self.site.is_branch(self.site.number) && !fact.begins_fill && self.state.recovery == 0 {
             let is_held = zones::may_hold(self.view, &self.site, self.site.number, fact.name.scope)?;
             if !(is_held || fact.name.scope == super::audit_copies::SCOPE || branch::is_handed_over(&fact.name)) {
                 return Ok(());
@@ -276,16 +283,16 @@ impl<'a> Reader<'a> {
         Ok(None)
     }
 
-    fn fill(&mut self, lane: Lane, scope: u64) -> Read<bool> {
-        if scope != EVERYTHING {
-            return self.fill_scope(lane, scope);
+    fn fill(&mut self, lane: Lane, item: &Item) -> Read<bool> {
+        if item.scope != EVERYTHING {
+            return self.fill_scope(lane, item.scope, item.sort > 0);
         }
         while let Some((key, _)) =
             self.view.scan(Key::SiteScope(self.cursor.scope)..=Key::SiteScope(EVERYTHING - 1), Direction::Up, 1)?.pop()
         {
             let start = Cursor { item: self.cursor.item, scope: key.rank() as u64, ..Cursor::at(self.cursor.row) };
             self.cursor = self.cursor.max(start);
-            if self.room == 0 || !self.fill_scope(lane, start.scope)? {
+            if self.room == 0 || !self.fill_scope(lane, start.scope, item.sort > 0)? {
                 return Ok(false);
             }
             self.room = self.room.saturating_sub(SKIP_BYTES);
@@ -294,11 +301,39 @@ impl<'a> Reader<'a> {
         Ok(true)
     }
 
-    fn fill_scope(&mut self, lane: Lane, scope: u64) -> Read<bool> {
-        let row = self.cursor.row;
-        if self.filled(scope)?.is_none_or(|filled| row < filled) {
+    fn fill_scope(&mut self, lane: Lane, scope: u64, has_only_extensions: bool) -> Read<bool> {
+        if self.filled(scope)?.is_none_or(|filled| self.cursor.row < filled) {
             return Ok(true);
         }
+        // The cursor's `reply` counts the sorts once its `seq` has passed all messages.
+        let has_cells = has_only_extensions || self.cursor.seq == u64::MAX && self.cursor.reply > 0;
+        Ok((has_cells || self.fill_cells(lane, scope)?) && self.fill_extensions(lane, scope)?)
+    }
+
+    fn fill_extensions(&mut self, lane: Lane, scope: u64) -> Read<bool> {
+        for (reply, sort) in (1..).zip(&SORTS).filter(|(_, sort)| sort.lane == lane) {
+            let start = Cursor { seq: u64::MAX, reply, slot: 0, ..self.cursor };
+            let Some(first) =
+                (sort.key)(scope, self.cursor.max(start).slot).filter(|_| self.cursor.max(start).reply == reply)
+            else {
+                continue;
+            };
+            for found in scan::values(self.view, first..=(sort.key)(scope, u64::MAX).unwrap_or(first)) {
+                let (key, row) = found?;
+                let slot = if matches!(key, Key::Lineage(_)) { 0 } else { key.rank() as u64 };
+                self.cursor = Cursor { slot, ..start };
+                if self.room == 0 {
+                    return Ok(false);
+                }
+                self.room = self.room.saturating_sub(SKIP_BYTES);
+                sort.fact(scope, slot, &row).map(|fact| self.push(fact)).transpose()?;
+            }
+        }
+        Ok(true)
+    }
+
+    fn fill_cells(&mut self, lane: Lane, scope: u64) -> Read<bool> {
+        let row = self.cursor.row;
         if lane == Lane::Control && self.cursor.seq == 0 {
             self.push(Fact { name: Name { scope, ..Name::default() }, begins_fill: true, ..Fact::default() })?;
             self.cursor.seq = 1;

@@ -176,4 +176,7 @@ pub struct Packet {
     /// Digests of scopes that were sent completely.
     #[prost(message, repeated, tag = "7")]
     pub digests: Vec<ScopeDigest>,
+    /// The facts of the kind `Extension`. They are applied after the others, and versions before 0.4 skip them.
+    #[prost(message, repeated, tag = "8")]
+    pub extensions: Vec<Fact>,
 }

@@ -37,6 +37,12 @@ pub struct Profile {
     /// Its state of retention and holds, once they are used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention: Option<super::retention::SiteReport>,
+    /// Present if it takes extensions. Whenever the number changes, its peers send all of theirs again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub extensions: Option<u64>,
+    /// How many requests wait for an approval or its use. They stay at that site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub open_approvals: Option<u64>,
 }
 
 fn name(kind: Kind, author: u32, receiver: u32) -> Name {
@@ -63,10 +69,11 @@ pub fn of_peers(view: &dyn View) -> Read<Vec<Profile>> {
     numbers(own(view)?.map_or(0, |site| site.peers())).map(|site| of(view, site)).collect()
 }
 
-/// Whether a cell is a profile of which only the retention report has changed. Clients get no event then, because it would reveal a hold.
+/// Whether a cell is a profile of which only the retention report or the approvals have changed. Clients get no event then, because it would reveal a hold.
 pub(super) fn differs_only_in_retention(name: &Name, old: &super::Cell, new: &super::Cell) -> bool {
     let [mut old, mut new] = [old, new].map(|cell| values::parse::<Profile>(&cell.latest()));
-    name.kind() == Kind::SiteProfile && old.retention.take() != new.retention.take() && old == new
+    let hidden = |profile: &mut Profile| (profile.retention.take(), profile.open_approvals.take());
+    name.kind() == Kind::SiteProfile && hidden(&mut old) != hidden(&mut new) && old == new
 }
 
 /// The sites that still run version 0.2. A site behind a one-way link has no profile here, and is not listed.

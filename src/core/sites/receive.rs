@@ -9,7 +9,7 @@ use super::name::{Home, Kind, Lane, Name, ORGANISATION};
 use super::packet::{Fact, Packet, Position, Receipt};
 use super::row::{Item, Reached, Site, SitePeer, Source};
 use super::{Cell, Read, audit_copies, branch, cells, index, journal, messages, peer, show, superseded, zones};
-use super::{evidence, expiry};
+use super::{evidence, expiry, extension};
 use crate::chat::Ruled;
 use crate::chat::messages::SentRings;
 use crate::ids::ChannelId;
@@ -149,7 +149,7 @@ fn merge_all(
     let before = packet.after.and_then(|after| reached(state, after));
     let mut holes: BTreeSet<u64> = before.iter().flat_map(|before| before.holes.iter().copied()).collect();
     let mut arrivals = Arrivals::default();
-    for Fact { name, cell, begins_fill } in &packet.facts {
+    for Fact { name, cell, begins_fill } in packet.facts.iter().chain(&packet.extensions) {
         if name.scope != ORGANISATION {
             zones::settle(ledger)?;
         }
@@ -161,6 +161,8 @@ fn merge_all(
             true
         } else if holes.contains(&name.scope) && !is_outside_zone(ledger, sender, name.scope)? {
             false
+        } else if name.kind() == Kind::Extension {
+            extension::receive(ledger, sender, name, cell).map(|()| true)?
         } else if !ledger.site.is_branch(sender) {
             merge(ledger, rings, name, cell, &mut arrivals)?
         } else {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ledger::Ledger;
 use super::mutation::Mutation;
-use super::name::{Kind, Name, ORGANISATION};
+use super::name::{Kind, Name, ORGANISATION, hash, hash_numbers};
 use super::packet::Fact;
 use super::row::Site;
 use super::values::{decode, encode};
@@ -104,8 +104,12 @@ pub(crate) fn merge(ctx: &mut Context<'_>, site: Site, facts: &[&Fact]) -> Ruled
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SiteReport {
-    /// Its date, in days since 1970.
+    /// Its date, in days since 1970: the last verified one, if there is any.
     pub day: u64,
+    /// It has verified that date. Version 0.3 reports its clock unchecked.
+    pub is_verified: bool,
+    /// A hash of its policies. Version 0.3 does not report it.
+    pub policies: Option<u64>,
     /// For each active hold: its ID, the time of its last change, and since when the site has had that.
     pub holds: Vec<(u64, u64, u64)>,
     /// The number of channels and users that it stores outside their zone.
@@ -114,10 +118,31 @@ pub struct SiteReport {
 
 /// This site's report; `None` while retention and holds are unused.
 pub fn report(view: &dyn View, now_ms: u64) -> Read<Option<SiteReport>> {
-    if retention::state(view)?.is_none() {
-        return Ok(None);
-    }
+    let Some(state) = retention::state(view)? else { return Ok(None) };
     let seen = |(id, hold): (u64, std::sync::Arc<Hold>)| Ok((id, hold.changed_ms, holds::seen_ms(view, id)?));
     let holds = holds::active(view)?.into_iter().map(seen).collect::<Read<_>>()?;
-    Ok(Some(SiteReport { day: now_ms / DAY_MS, holds, outside_zone: eviction::count(view)? }))
+    // Older rules accept a peer's unchecked clock, so what they have verified is no witness.
+    let is_verified = state.verified_ms > 0 && crate::machine::has_fifth_rules(view)?;
+    let day = if state.verified_ms > 0 && !Mutation::AnyWitness.is_on() { state.verified_ms } else { now_ms } / DAY_MS;
+    let (policies, outside_zone) = (Some(policies_hash(view)?), eviction::count(view)?);
+    Ok(Some(SiteReport { day, is_verified, policies, holds, outside_zone }))
+}
+
+/// The names of the other sites that have not confirmed this site's policies, without lost ones.
+pub fn sites_behind(view: &dyn View) -> Read<Vec<String>> {
+    let Some(own) = super::own(view)?.filter(|_| !matches!(retention::state(view), Ok(None))) else {
+        return Ok(Vec::new());
+    };
+    let (hash, peers, mut names) = (policies_hash(view)?, own.peers() & !super::safe::gone(view, &own)?, Vec::new());
+    for site in super::all(view)?.into_iter().filter(|site| peers & super::bit(site.number) != 0) {
+        let reported = super::profile::of(view, site.number)?.retention.and_then(|report| report.policies);
+        names.extend((reported != Some(hash)).then_some(site.name));
+    }
+    Ok(names)
+}
+
+/// A number that is the same at two sites if they have the same policies.
+fn policies_hash(view: &dyn View) -> Read<u64> {
+    let all = retention::policy::all(view)?;
+    Ok(all.iter().fold(0, |sum, (target, row)| hash_numbers([sum, *target, hash(&encode(&**row))])))
 }

@@ -199,6 +199,20 @@ pub struct Item {
     /// Everything in the scope, for this peer.
     #[prost(uint32, optional, tag = "9")]
     pub fill_for: Option<u32>,
+    /// Unless 0, `slot` is that of a row of this sort of extension. A fill then has only extensions.
+    #[prost(uint32, tag = "10")]
+    pub sort: u32,
+}
+
+/// A fill of extensions.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct ExtensionFill {
+    /// The request that it answers; 0: none.
+    #[prost(fixed64, tag = "1")]
+    pub request: u64,
+    /// Its row in the journal.
+    #[prost(uint64, tag = "2")]
+    pub row: u64,
 }
 
 /// How this site reaches a peer. Without a connection, folder or broker, packets are exported and imported by hand.

@@ -7,7 +7,7 @@ use prost::Message as _;
 
 use super::packet::{FileRequest, Position};
 use super::row::{AwaitedFile, Site, SitePeer};
-use super::{Read, bit, files, journal, numbers, peer, takeover, zones};
+use super::{Read, bit, extension, files, journal, numbers, peer, takeover, zones};
 use crate::keys::Key;
 use crate::limits::SITE_AWAITED_SCAN_ROWS;
 use crate::view::{Direction, View, ViewExt};
@@ -132,11 +132,15 @@ pub struct SafePosition {
 /// left out; `None` if all are.
 pub fn position(view: &dyn View, site: &Site, among: u64) -> Read<Option<SafePosition>> {
     let (mut confirmed, gone) = (Vec::new(), gone(view, site)?);
+    let has_evidence = crate::retention::state(view)?.is_some_and(|state| state.preserved > 0);
     for number in numbers(among & site.peers()) {
         let state = peer(view, number)?;
         let is_filled = state.acked.is_some_and(|acked| acked.covers(state.filled))
             && FileReport::last_of(&state).is_none_or(|report| report.before_row > state.filled);
-        let counts = is_filled && !is_one_way(&state) && gone & bit(number) == 0;
+        let counts = is_filled
+            && !is_one_way(&state)
+            && gone & bit(number) == 0
+            && (!has_evidence || extension::fills::is_confirmed(view, site, number)?);
         confirmed
             .push((number, if counts { unconfirmed_since_ms(view, site, &state)?.unwrap_or(u64::MAX) } else { 0 }));
     }

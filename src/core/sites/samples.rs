@@ -55,6 +55,7 @@ pub fn packet() -> Packet {
         upto: POSITION,
         facts: vec![Fact { name: name(), cell: cell(), begins_fill: true }],
         left_out: vec![MARK],
+        extensions: Vec::new(),
         receipt: Receipt {
             reached: vec![POSITION],
             fills: vec![8],
@@ -125,6 +126,7 @@ pub(crate) fn rows() -> Vec<Sample> {
         edited: true,
         echo: true,
         fill_for: Some(2),
+        sort: 0,
     };
     let row = JournalRow { hash: 7, at_ms: 4, source: Some(Source { site: 2, head: MARK }), items: vec![item] };
     let file = AwaitedFile {

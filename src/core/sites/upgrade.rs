@@ -3,7 +3,7 @@
 use super::ledger::Ledger;
 use super::name::{ANNEX, Kind};
 use super::row::Site;
-use super::{Read, audit_copies, cells, conflicts, preferences, profile, show, split, verify, votes};
+use super::{Read, audit_copies, cells, conflicts, extension, preferences, profile, show, split, verify, votes};
 use crate::chat::Ruled;
 use crate::keys::Key;
 use crate::limits::PAGE_CHUNK_ROWS;
@@ -26,19 +26,23 @@ fn next(view: &dyn View) -> Read<Option<(Key, Step, u64)>> {
     Ok(None)
 }
 
-/// Whether the pass can and must go on.
+/// Whether the pass can and must go on, or a fill of extensions is due.
 pub fn is_due(view: &dyn View, site: &Site) -> Read<bool> {
+    Ok(is_pass_due(view, site)? || !site.indexing && extension::fills::is_due(view, site)?)
+}
+
+fn is_pass_due(view: &dyn View, site: &Site) -> Read<bool> {
     Ok(!site.indexing && next(view)?.is_some() && profile::accepts_annexes(view, site)?)
 }
 
 pub(super) fn run(ledger: &mut Ledger<'_, '_>) -> Ruled<()> {
-    if is_due(ledger.view(), &ledger.site)?
+    if is_pass_due(ledger.view(), &ledger.site)?
         && let Some((key, step, position)) = next(ledger.view())?
     {
         let id = step(ledger, position)?.unwrap_or(DONE);
         ledger.ctx.changes.put(key, Reference { id })?;
     }
-    Ok(())
+    Ok(extension::fills::run(ledger)?)
 }
 
 fn show_fields(ledger: &mut Ledger<'_, '_>, mut first: u64) -> Ruled<Option<u64>> {

@@ -46,7 +46,7 @@ pub fn address_of(view: &dyn View, settings: &MailSettings, user: &rows::User) -
 }
 
 /// The same of somebody who gets mail.
-fn receiving(
+pub(super) fn receiving(
     view: &dyn View,
     settings: &MailSettings,
     id: UserId,
@@ -86,7 +86,9 @@ pub fn outcomes(view: &dyn View) -> Result<(Option<u64>, Vec<RefusedMail>), View
 }
 
 /// Talks to the mail server on a thread for which the end of the process does not wait.
-async fn apart<T: Send + 'static>(work: impl FnOnce() -> Result<T, ApiError> + Send + 'static) -> Result<T, ApiError> {
+pub(super) async fn apart<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, ApiError> + Send + 'static,
+) -> Result<T, ApiError> {
     let (tell, told) = tokio::sync::oneshot::channel();
     std::thread::Builder::new()
         .name("mail".to_owned())

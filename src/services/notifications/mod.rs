@@ -5,6 +5,7 @@
 //! - A topic is a secret that may only listen. It is in no log line.
 
 mod answers;
+pub mod approvers;
 mod feed;
 pub mod keywords;
 mod letter;

@@ -8,7 +8,8 @@ use holdfast_core::chat::head;
 use holdfast_core::compliance::commands::ExportScope;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
-use holdfast_core::retention::{floor, scan};
+use holdfast_core::retention::row::Origin;
+use holdfast_core::retention::{floor, lineage, scan};
 use holdfast_core::rows;
 use holdfast_core::view::ViewExt as _;
 
@@ -33,12 +34,22 @@ impl Exporter<'_> {
             }
             let before = self.counts.messages;
             self.write_messages(id, last_seq)?;
+            if self.author.is_none() {
+                self.note_expiry(id, 0)?;
+            }
             if self.author.is_none() || self.counts.messages > before {
                 self.output.end_records(&messages_part(&id.to_string()))?;
                 written.push(row);
             }
         }
         self.write_channel_list(&written)
+    }
+
+    /// Notes in the manifest if messages of a channel from a time on have expired, and returns before which time.
+    pub(super) fn note_expiry(&mut self, id: ChannelId, from_ms: u64) -> Result<Option<u64>, ApiError> {
+        let before_ms = Some(floor::of(self.view, id)?.before_ms).filter(|ms| *ms > from_ms);
+        self.missing.expired_before_ms.extend(before_ms.map(|ms| (id.to_string(), ms)));
+        Ok(before_ms)
     }
 
     /// Adds a channel's messages to the job's total, and returns its last `seq`.
@@ -70,7 +81,7 @@ impl Exporter<'_> {
     fn channel_record(&mut self, row: &rows::Channel) -> Result<Channel, ApiError> {
         let kind = match row.kind() {
             rows::ChannelKind::Direct => ChannelKind::Direct,
-            rows::ChannelKind::Private if row.is_group() => ChannelKind::Group,
+            rows::ChannelKind::Private if lineage::origin(self.view, row)? == Origin::Group => ChannelKind::Group,
             rows::ChannelKind::Private => ChannelKind::Private,
             rows::ChannelKind::Public => ChannelKind::Public,
             rows::ChannelKind::Announcement => ChannelKind::Announcement,

@@ -39,6 +39,20 @@ impl Exporter<'_> {
         if !is_wanted {
             return Ok(());
         }
+        let record = self.message_record(place, row, reply)?;
+        self.counts.messages += 1;
+        if let Some(discovery) = &mut self.discovery {
+            discovery.timeline.add_live(self.view, place, row, reply)?;
+        }
+        self.output.add_record(&record)
+    }
+
+    pub(super) fn message_record(
+        &mut self,
+        place: Place,
+        row: &rows::Message,
+        reply: Option<Reply>,
+    ) -> Result<Message, ApiError> {
         let copy = reply.and_then(|reply| reply.copy);
         let mut record = Message {
             id: row.id.to_string(),
@@ -49,16 +63,18 @@ impl Exporter<'_> {
             deleted_ms: row.deleted_ms,
             ..Message::default()
         };
+        let copy_row =
+            copy.map(|(id, seq)| self.view.row::<rows::Message>(Key::Message(id, seq))).transpose()?.flatten();
         if row.deleted_ms == 0 {
             self.add_content(&mut record, place, row, MessageContent::read(self.view, place, row)?)?;
-            if let Some(copy) = copy
-                && let Some(row) = self.view.row::<rows::Message>(Key::Message(copy.0, copy.1))?
-            {
-                self.add_marks(&mut record, &MessageContent::read(self.view, copy, &row)?);
+            if let Some((copy, row)) = copy.zip(copy_row.as_ref()) {
+                self.add_marks(&mut record, &MessageContent::read(self.view, copy, row)?);
             }
         }
-        self.counts.messages += 1;
-        if self.discovery.is_some() { self.write_evidence(record, row) } else { self.output.add_record(&record) }
+        if self.discovery.is_some() {
+            self.add_evidence(&mut record, row, copy_row.map(|row| row.id))?;
+        }
+        Ok(record)
     }
 
     pub(super) fn add_content(

@@ -58,9 +58,11 @@ pub(super) fn write(app: &App, job: &Job, disk: &DiskWatch) -> Result<(File, Exp
     }
     if let Some(site) = sites::own(view)?.filter(|_| matches!(scope, ExportScope::Everything | ExportScope::Discovery))
     {
-        let is_wanted = |id: &&u64| discovery.as_ref().is_none_or(|discovery| discovery.selection.may_include(**id));
-        missing.channels =
-            zones::conversations_elsewhere(view, &site)?.iter().filter(is_wanted).map(u64::to_string).collect();
+        for id in zones::conversations_elsewhere(view, &site)? {
+            let is_wanted =
+                discovery.as_ref().map_or(Ok(true), |discovery| discovery.selection.may_include(view, id))?;
+            missing.channels.extend(is_wanted.then(|| id.to_string()));
+        }
     }
     output.require_space(file_bytes)?;
     let (counts, people, floor) = Default::default();
@@ -124,7 +126,7 @@ impl Exporter<'_> {
     }
 
     /// Opens a verified content. Another node supplies one that is missing or damaged here.
-    fn open_content(&self, hash: BlobHash, bytes: u64) -> Result<File, BlobError> {
+    pub(super) fn open_content(&self, hash: BlobHash, bytes: u64) -> Result<File, BlobError> {
         let files = &self.app.files;
         let repaired = || files.read_with_repair((hash, bytes), || std::future::ready(files.blobs().get(&hash)));
         let content = files.blobs().borrow(&hash)?.get(&hash);

@@ -5,7 +5,7 @@ use holdfast_archive::native::{Approval, Party, Peer, Provenance, Request, Signi
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::datadir::PROGRAM_VERSION;
 use holdfast_core::compliance::commands::ExportScope;
-use holdfast_core::compliance::{approvals, discovery, exports};
+use holdfast_core::compliance::{account_origin, approvals, discovery, exports};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::view::{View, ViewError, ViewExt as _};
@@ -57,7 +57,18 @@ fn party(view: &dyn View, id: UserId) -> Result<Party, ViewError> {
 fn approval(view: &dyn View, id: u64) -> Result<Approval, ApiError> {
     let row = approvals::find(view, id)?;
     let approved_by = party(view, UserId(row.decider))?;
-    Ok(Approval { id: id.to_string(), reason: row.reason.clone(), approved_by, approved_ms: row.decided_ms })
+    let origin = account_origin::of(view, UserId(row.decider))?;
+    Ok(Approval {
+        id: id.to_string(),
+        reason: row.reason.clone(),
+        approved_by,
+        approved_ms: row.decided_ms,
+        approver_created_through: api_name(origin.through),
+        approver_created_by: origin
+            .creator_id
+            .zip(origin.creator_username)
+            .map(|(id, username)| Party { id, username }),
+    })
 }
 
 fn request(view: &dyn View, approval: u64) -> Result<Request, ApiError> {

@@ -2,7 +2,7 @@
 
 mod links;
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use holdfast_archive::model::{Channel, ChannelKind as SourceKind};
@@ -13,6 +13,8 @@ use holdfast_core::chat::{forms, head, history};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::{CHANNEL_NAME_CHARS_MAX, GROUP_PEOPLE_MAX, TOPIC_CHARS_MAX};
+use holdfast_core::machine::has_fifth_rules;
+use holdfast_core::retention::scan;
 use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::sites::{self, zones};
 use holdfast_core::view::ViewExt as _;
@@ -30,6 +32,8 @@ pub(super) struct Destination {
     pub(super) row: rows::Channel,
     /// Its members and existing messages may be changed.
     pub(super) is_importing: bool,
+    /// The existing conversations whose history it gets, unless that is recorded already.
+    pub(super) continues: Vec<u64>,
 }
 
 /// What a pass knows of all conversations.
@@ -40,6 +44,22 @@ struct Conversations {
     /// The conversations that a dry pass has renamed.
     freed: HashSet<u64>,
     zone: Option<u64>,
+    /// The private channels from before this pass, by their names in lower case.
+    private: HashMap<String, Vec<u64>>,
+}
+
+fn private_channels(pass: &Pass<'_>) -> Result<HashMap<String, Vec<u64>>> {
+    let mut found = HashMap::<_, Vec<_>>::new();
+    for row in scan::by_id::<rows::Channel>(pass.target.view(), |id| Key::Channel(ChannelId(id))) {
+        let (id, row) = row?;
+        if row.kind() == ChannelKind::Private
+            && !row.is_group()
+            && !history::is_importing(pass.target.view(), ChannelId(id))?
+        {
+            found.entry(row.name.to_lowercase()).or_default().push(id);
+        }
+    }
+    Ok(found)
 }
 
 pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
@@ -48,6 +68,7 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         planned: HashSet::new(),
         freed: HashSet::new(),
         zone: zone_sites(pass.target)?,
+        private: private_channels(pass)?,
     };
     // A renamed channel must give up its name before another takes it.
     let mut order = Vec::from_iter(0..pass.archive.channels.len());
@@ -96,7 +117,7 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
     close_other_visibility(pass, &all.links, source, &wanted)?;
     let destination = if let Some((link, old)) = link.zip(existing.flatten()) {
         pass.ledger.channels.skip("already_imported", &source.id);
-        update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, false)?
+        update(pass, ImportChannel { key, link, channel: wanted, picture: None, continues: Vec::new() }, &old, false)?
     } else {
         pass.ledger.channels.imported += 1;
         all.place(pass, index, key, wanted)?
@@ -165,7 +186,7 @@ fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_n
     if is_new_link || has_changed && pass.is_newest {
         pass.target.log(Action::Channel(Box::new(command)))?;
     }
-    Ok(Destination { row: old.clone(), is_importing: mark.is_some() })
+    Ok(Destination { row: old.clone(), is_importing: mark.is_some(), continues: Vec::new() })
 }
 
 /// A channel that changed between public and private is imported again. Its other copy stays archived, without members.
@@ -175,7 +196,10 @@ fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, source: &Channel, 
     let Some(old) = row(pass, link.channel)? else { return Ok(()) };
     pass.ledger.lose("visibility_changed", &source.id);
     let channel = rows::Channel { archived: true, ..(*old).clone() };
-    if update(pass, ImportChannel { key, link, channel, picture: None }, &old, false)?.is_importing && pass.is_newest {
+    if update(pass, ImportChannel { key, link, channel, picture: None, continues: Vec::new() }, &old, false)?
+        .is_importing
+        && pass.is_newest
+    {
         members::remove_all(pass.target, old.id)?;
     }
     Ok(())
@@ -204,7 +228,12 @@ impl Conversations {
             if pass.target.is_dry && old.name != wanted.name && history::is_importing(view, ChannelId(old.id))? {
                 self.freed.insert(old.id);
             }
-            return update(pass, ImportChannel { key, link, channel: wanted, picture: None }, &old, true);
+            return update(
+                pass,
+                ImportChannel { key, link, channel: wanted, picture: None, continues: Vec::new() },
+                &old,
+                true,
+            );
         }
         let shortened =
             source.name.chars().count() > CHANNEL_NAME_CHARS_MAX || source.topic.chars().count() > TOPIC_CHARS_MAX;
@@ -227,18 +256,32 @@ impl Conversations {
                 found => link.is_separate = is_planned || found.is_some(),
             }
         }
+        let continues = if link.channel == 0 { self.namesakes(pass, &wanted)? } else { Vec::new() };
         if link.is_separate {
             wanted = self.separate(pass, wanted)?;
             pass.ledger.lose("separate_conversation", &source.id);
         }
         let picture = pass.store_picture(source.picture.as_ref(), &source.id)?;
-        pass.target.log(Action::Channel(Box::new(ImportChannel { key, link, channel: wanted.clone(), picture })))?;
+        let command = ImportChannel { key, link, channel: wanted.clone(), picture, continues: continues.clone() };
+        pass.target.log(Action::Channel(Box::new(command)))?;
         pass.files.release(pass.target)?;
         if !pass.target.is_dry {
             self.links.stale.remove(&key);
         }
         let id = self.links.get(pass, key)?.unwrap_or(link).channel;
-        Ok(Destination { row: rows::Channel { id, ..wanted }, is_importing: true })
+        Ok(Destination { row: rows::Channel { id, ..wanted }, is_importing: true, continues })
+    }
+
+    /// The existing conversations with the same people or name, public or private. Their policies and holds cover the imported one.
+    fn namesakes(&self, pass: &Pass<'_>, wanted: &rows::Channel) -> Result<Vec<u64>> {
+        let view = pass.target.view();
+        if !has_fifth_rules(view)? {
+            return Ok(Vec::new());
+        }
+        let kind = if wanted.direct.is_empty() { ChannelKind::Public } else { wanted.kind() };
+        let found = history::find_conversation(view, &rows::Channel { kind: kind.into(), ..wanted.clone() })?;
+        let private = self.private.get(&wanted.name.to_lowercase()).filter(|_| wanted.direct.is_empty());
+        Ok(found.map(|id| id.0).into_iter().chain(private.into_iter().flatten().copied()).collect())
     }
 
     /// Reserves a public name or a set of people in a dry pass. False if it is reserved already.

@@ -46,3 +46,5 @@ pub(super) const MEMORY_BYTES_BASE: u64 = 400 << 20;
 pub(super) const MEMORY_BYTES_PER_MESSAGE: u64 = 32;
 /// The nice value of the job's thread.
 pub(super) const NICE: i32 = 5;
+/// A linked site whose last logged packet is older than this counts as unreachable. Idle links log one every few minutes.
+pub(super) const SITE_SILENT_MS: u64 = 2 * holdfast_core::limits::SITE_NOTED_EVERY_MS;

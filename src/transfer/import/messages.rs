@@ -11,13 +11,14 @@ use holdfast_core::chat::parts::MessageContent;
 use holdfast_core::chat::{head, pins};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
-use holdfast_core::retention::{clock, floor, policy, scan};
+use holdfast_core::retention::{floor, scan};
 use holdfast_core::rows::{self, Reference};
 use holdfast_core::view::ViewExt as _;
 use prost::Message as _;
 
 use super::channels::Destination;
 use super::content::{self, Part};
+use super::expiry::Expiry;
 use super::run::Pass;
 use super::target::refused;
 use super::{Result, keys, limits, marks, members};
@@ -64,7 +65,7 @@ struct Loader<'p, 'a> {
     is_importing: bool,
     /// All its members can read the channel in the source.
     may_append: bool,
-    expired_before_ms: u64,
+    expiry: Expiry,
     places: BTreeMap<u64, Place>,
     /// The senders and times of skipped messages, in case a reply needs a placeholder for its root.
     skipped: BTreeMap<u64, (u64, u64)>,
@@ -82,11 +83,13 @@ struct Loader<'p, 'a> {
 
 pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination, may_append: bool) -> Result<()> {
     let (archive, target) = (pass.archive, pass.target);
-    let mut loader = Loader::read(pass, destination, may_append)?;
+    let mut loader = Loader::read(pass, &archive.channels[index], destination, may_append)?;
     for item in archive.messages(index).map_err(refused)? {
         let item = item.map_err(refused)?;
         let location = Location(&archive.channels[index].id, &item.message.id);
         let outcome = loader.add(&item, &location)?;
+        let author = loader.pass.account(&item.message.sender).unwrap_or(0);
+        let will_expire = outcome == Outcome::Added && loader.expiry.destroys(author, item.message.created_ms);
         let Pass { ledger, additions, .. } = &mut *loader.pass;
         match outcome {
             _ if item.placeholder => {}
@@ -94,6 +97,9 @@ pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destinatio
             Outcome::Failed(rule) => ledger.messages.fail(rule, location),
             Outcome::Updated | Outcome::Added => {
                 ledger.messages.imported += 1;
+                if will_expire {
+                    ledger.lose("will_expire", location);
+                }
                 additions.updated_messages += u64::from(outcome == Outcome::Updated);
                 additions.replies += u64::from(outcome == Outcome::Added && item.message.thread.is_some());
             }
@@ -104,24 +110,16 @@ pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destinatio
     members::mark_read(target, loader.id, loader.last_sent..loader.batch.last_seq)
 }
 
-/// Messages from before the returned time have expired in a conversation. A dry pass has not created a new one, which has the default policy.
-fn expired_before_ms(pass: &Pass<'_>, row: &rows::Channel) -> Result<u64> {
-    let view = pass.target.view();
-    let default = if row.direct.is_empty() { policy::CHANNELS } else { policy::DIRECT };
-    let periods = policy::Chain::of(view, if row.id == 0 { default } else { row.id })?;
-    let at_ms = clock::trusted_ms(view, pass.now_ms)?;
-    // What may be covered is imported, and preserved when it expires.
-    if periods.at(at_ms).preserve_days > 0 || !holdfast_core::retention::holds::active(view)?.is_empty() {
-        return Ok(0);
-    }
-    Ok(periods.at(at_ms).cutoff_ms(at_ms).max(floor::of(view, ChannelId(row.id))?.before_ms))
-}
-
 impl<'p, 'a> Loader<'p, 'a> {
-    fn read(pass: &'p mut Pass<'a>, destination: &Destination, may_append: bool) -> Result<Self> {
+    fn read(
+        pass: &'p mut Pass<'a>,
+        source: &model::Channel,
+        destination: &Destination,
+        may_append: bool,
+    ) -> Result<Self> {
         let (id, target) = (ChannelId(destination.row.id), pass.target);
         let mut loader = Self {
-            expired_before_ms: expired_before_ms(pass, &destination.row)?,
+            expiry: Expiry::of(pass, source, destination)?,
             skipped: BTreeMap::new(),
             pass,
             id,
@@ -168,7 +166,7 @@ impl<'p, 'a> Loader<'p, 'a> {
         if let Some(&Place { root: seq @ 1.., .. }) = self.places.get(&key) {
             self.places.entry(thread).or_insert(Place { root: 0, seq });
         }
-        let is_expired = message.created_ms < self.expired_before_ms;
+        let is_expired = self.expiry.skips(message.created_ms);
         let rule = is_expired.then_some("expired").or(self.pass.erased.contains(&sender).then_some("erased_author"))?;
         self.skipped.extend((thread == 0).then_some((key, (sender, message.created_ms.max(1)))));
         Some(rule)

@@ -2,6 +2,7 @@
 
 mod channels;
 mod content;
+mod expiry;
 mod files;
 mod finish;
 mod jobs;

@@ -17,6 +17,7 @@ use holdfast_core::text;
 use holdfast_core::view::ViewExt as _;
 
 use super::files::FileStore;
+use super::limits::SITE_SILENT_MS;
 use super::target::Target;
 use super::{
     AccountMatch, ChannelMatch, HistoryAdditions, HistoryImportOptions, HistoryImportReport, ImportPhase,
@@ -166,6 +167,9 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
     }
     people::import(&mut pass)?;
     channels::import(&mut pass)?;
+    for name in unreachable_sites(target)? {
+        pass.ledger.lose("site_unreachable", name);
+    }
     report(pass, input.disk, sizes().max().unwrap_or(0))
 }
 
@@ -239,4 +243,17 @@ impl HistoryImportReport {
                 .with_detail("The files would exceed the quota for all files. Raise it in the settings."),
         })
     }
+}
+
+/// The trusted sites that cannot learn of this import now. If one imported the same archive meanwhile, every account would exist twice.
+fn unreachable_sites(target: &Target) -> Result<Vec<String>> {
+    let (view, mut names) = (target.view(), Vec::new());
+    let Some(own) = sites::own(view)? else { return Ok(names) };
+    let peers = own.peers() & !own.branches & !sites::safe::gone(view, &own)?;
+    for site in sites::all(view)?.into_iter().filter(|site| peers & sites::bit(site.number) != 0) {
+        let state = sites::peer(view, site.number)?;
+        let is_silent = state.heard_ms + SITE_SILENT_MS < holdfast_base::clock::now_ms();
+        names.extend((state.fault.is_some() || state.link.is_some() && is_silent).then_some(site.name));
+    }
+    Ok(names)
 }

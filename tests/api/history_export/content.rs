@@ -128,14 +128,14 @@ fn assert_every_field_is_used(export: &Export) {
         ("Channel", "channels", channels),
     ] {
         let used: BTreeSet<_> = records.iter().flat_map(|record| record.as_object().unwrap().keys()).collect();
-        // Only e-discovery writes these two.
+        // Only e-discovery writes these.
         assert_eq!(
             used,
             schema["$defs"][name]["properties"]
                 .as_object()
                 .unwrap()
                 .keys()
-                .filter(|field| !["presses", "removed"].contains(&field.as_str()))
+                .filter(|field| !["presses", "removed", "reports", "report_decisions"].contains(&field.as_str()))
                 .collect()
         );
         assert_eq!(export.manifest()["counts"][count], records.len());

@@ -15,7 +15,9 @@ pub(super) fn routes() -> Vec<Route> {
         with_body("PUT", "/admin/retention/policies/{target}", Admin, update.clone()),
         with_body("POST", "/admin/retention/policies/{target}/preview", Admin, update),
         with_body("POST", "/admin/retention/run", Admin, json!({"confirm": false})),
+        route("POST", "/admin/retention/acknowledgement", Admin),
         route("GET", "/admin/holds", Admin),
+        route("GET", "/admin/holds/{hold_id}/release-preview", Admin),
         with_body(
             "POST",
             "/admin/holds",

@@ -60,6 +60,7 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/admin/retention", Auditors),
     ("/admin/retention/policies/{target}", Absent(&Auditors)),
     ("/admin/holds", Admins),
+    ("/admin/holds/{hold_id}/release-preview", Absent(&Admins)),
     ("/channels/{channel_id}/retention", Insiders { has_secrets: false }),
     ("/moderation", SignedIn),
     ("/presence", SignedIn),

@@ -155,7 +155,7 @@ fn a_tails_hold_on_a_person_covers_a_channel_that_they_left_on_the_other_side() 
 }
 
 #[test]
-fn a_tails_hold_on_a_former_member_recovers_their_reaction_to_anothers_message() {
+fn a_tails_hold_on_a_former_member_recovers_the_whole_conversation() {
     let (mut active, channel) = Side::with_policy();
     let user = *State::of(&active.node).users.iter().find(|(_, row)| row.username == "mia").unwrap().0;
     active.by_founder(Command::PutMember(PutMember { channel, user, role: None }));
@@ -169,7 +169,7 @@ fn a_tails_hold_on_a_former_member_recovers_their_reaction_to_anothers_message()
     tail.order_hold(0, Hold { users: vec![user], ..Hold::default() });
     active.expire_after(8);
     propose(&mut active, &tail.plan(&fork, base));
-    assert_eq!(active.preserved(), ["👍"]);
+    assert_eq!(active.preserved(), ["by another", "👍"]);
 }
 
 #[test]

@@ -76,7 +76,9 @@ fn row_formats_4_and_5_are_frozen() {
 
 #[test]
 fn site_packet_level_1_is_frozen() {
-    let mut kinds: Vec<i32> = Kind::ALL.iter().map(|kind| *kind as i32).collect();
+    // Extensions have a field of their own in a packet, which older versions skip.
+    let mut kinds: Vec<i32> =
+        Kind::ALL.iter().filter(|kind| **kind != Kind::Extension).map(|kind| *kind as i32).collect();
     let released: Vec<i32> = [0..=43, 64..=67, 70..=71, 80..=95].into_iter().flatten().collect();
     if holdfast_sites::envelope::LEVEL > 1 {
         kinds.retain(|kind| released.contains(kind));

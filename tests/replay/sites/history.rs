@@ -1,6 +1,6 @@
 //! An import between sites, and in a diverged tail.
 
-use holdfast::core::command::{Actor, Command, RULES};
+use holdfast::core::command::{Actor, Command};
 use holdfast::core::event::Event;
 use holdfast::core::feed::read;
 use holdfast::core::feed::row::Cursor;
@@ -84,7 +84,7 @@ fn only_an_admin_of_an_updated_trusted_site_imports() {
     let (mut sites, mia, _) = three(true);
     assert_eq!(sites[0].run(by(mia), history::begin()).outcome.unwrap_err().code.as_str(), "forbidden");
     assert!(sites[2].run(Actor::operator(), history::begin()).outcome.is_err());
-    let ([mut held, ..], ..) = three_under(RULES - 1, false);
+    let ([mut held, ..], ..) = three_under(3, false);
     assert_eq!(held.run(Actor::operator(), history::begin()).outcome.unwrap_err().code.as_str(), "upgrade_pending");
 }
 

@@ -57,7 +57,7 @@ fn votes_of_a_diverged_tail_count_unless_the_voter_has_changed_them_since() {
 
 #[test]
 fn a_site_counts_the_votes_that_arrived_before_its_update() {
-    let (mut sites, mia, channel) = three_under(RULES - 1, false);
+    let (mut sites, mia, channel) = three_under(3, false);
     sites[1].set_rules(RULES);
     sites[1].ok(by(mia), create(channel, sixteen(1)));
     sites[1].ok(by(mia), vote((channel, 1), 0b101));

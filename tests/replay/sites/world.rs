@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use holdfast::core::command::{
-    Actor, Command, CreateChannel, Envelope, PutMember, SendMessage, UpdateChannel, UpdateUser,
+    Actor, Command, CreateChannel, Dated, Envelope, PutMember, SendMessage, UpdateChannel, UpdateUser,
 };
 use holdfast::core::entry::Entry;
 use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
+use holdfast::core::limits::DAY_MS;
 use holdfast::core::machine::Applied;
 use holdfast::core::rows::{self, Value};
 use holdfast::core::sites::commands::{Action, Init, Invite, Place, Receive, SetZone, SiteInfo};
@@ -18,6 +19,8 @@ use holdfast::core::sites::row::{self, SiteKeys};
 use holdfast::core::sites::sender::Sender;
 use holdfast::core::sites::{self, receive, zones};
 use holdfast::core::view::{Direction, ViewExt as _};
+
+use prost::Message as _;
 
 use crate::replay::node::Node;
 
@@ -79,7 +82,12 @@ impl Site {
     }
 
     pub(super) fn run(&mut self, actor: Actor, command: impl Into<Command>) -> Applied {
-        let entry = self.node.command(&Envelope { actor: Some(actor), command: Some(command.into()) });
+        let mut entry = self.node.command(&Envelope { actor: Some(actor), command: Some(command.into()) });
+        // As the log does once a clock has been set back.
+        if entry.hlc.unix_ms() > self.node.now_ms + DAY_MS {
+            let dated = Dated { at_ms: Some(self.node.now_ms) };
+            entry.payload = [&entry.payload[..], &dated.encode_to_vec()].concat().into();
+        }
         self.log.push(entry.clone());
         self.node.apply(&entry)
     }
@@ -165,6 +173,7 @@ impl Site {
     /// Logs a packet if a server would.
     pub(super) fn receive(&mut self, site: u32, packet: &Packet) -> Option<Applied> {
         let packet = &mut packet.clone();
+        sites::extension::drop_unusable(&self.node.view, packet).unwrap();
         receive::drop_equal_digests(&self.node.view, site, packet).unwrap();
         let matters = receive::matters(&self.node.view, &self.own(), site, packet, self.node.now_ms).unwrap();
         matters.then(|| self.run(Actor::system(), Action::Receive(Box::new(Receive { site, packet: packet.clone() }))))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use holdfast_api::ApiError;
-use holdfast_core::chat::{notices, outgoing, slash};
+use holdfast_core::chat::{history, notices, outgoing, slash};
 use holdfast_core::keys::Key;
 use holdfast_core::sites::local::{Function, Inventory};
 use holdfast_core::sites::{self, bit};
@@ -110,4 +110,14 @@ pub(crate) fn links(view: &dyn View, target: &str, cut_off: u64) -> Result<Check
     let names = sites::all(view)?.into_iter().filter(|site| cut_off & bit(site.number) != 0).map(|site| site.name);
     Ok(Check::new("links", Fail, &format!("Link these sites to {target}, at both ends, or repair that link"))
         .about(names))
+}
+
+/// The check of an import that has been begun and not finished.
+pub(crate) fn unfinished_import(view: &dyn View) -> Result<Option<Check>, ApiError> {
+    let Some(owner) = history::importing_site(view)? else { return Ok(None) };
+    let name = sites::takeover::info(view, owner)?.name;
+    let detail = format!(
+        "An import is unfinished, so its conversations are read-only. At {name}, run it again or `holdfast import finish`"
+    );
+    Ok(Some(Check { count: history::importing(view)?.len(), ..Check::new("import", Fail, &detail) }))
 }

@@ -1,7 +1,7 @@
 //! What went with a lost or removed site: its last changes, its files, and the functions that only it had set up.
 
 use holdfast_api::ApiError;
-use holdfast_core::chat::directories;
+use holdfast_core::chat::{directories, history};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::sites::commands::SiteInfo;
@@ -134,6 +134,23 @@ fn checklist(app: &AdminState, own: &Site, lost: u32, heir: u32) -> Result<Vec<C
     let zones = Check::new("zones", Warn, "No other site holds these zones, so only a backup brings them back")
         .about(orphans.map(|zone| zone.name));
     checks.extend((zones.count > 0).then_some(zones));
+    if history::begun_at(view)? == Some(lost) {
+        checks.extend(functions::unfinished_import(view)?);
+    }
+    let profile = profile::of(view, lost)?;
+    checks.extend(profile.open_approvals.map(|count| Check {
+        count: count as usize,
+        ..Check::new(
+            "approvals",
+            Warn,
+            "Requests that waited there for an approval or for their use are lost: make them again",
+        )
+    }));
+    if profile.retention.is_some() && profile.extensions.is_none() {
+        let detail =
+            "Its version sent no preserved evidence: restore its backup as a rehearsal, and export the evidence there";
+        checks.push(Check::new("evidence", Warn, detail).about(["not_sent"]));
+    }
     // Nothing ends a warning, so it goes with the site's removal.
     checks.retain(|check| check.result == Fail || check.result != Pass && own.removed & bit(lost) == 0);
     Ok(checks)

@@ -72,7 +72,7 @@ impl DiscoveryTerms {
             ids.into_iter().map(|id| Ok(DiscoverySubject { id: id.to_string(), name: name(view, id)? })).collect()
         };
         Ok(Self {
-            people: named(users, subjects::full_name)?,
+            people: named(users, subjects::identified_name)?,
             channels: named(channels, subjects::channel_name)?,
             from_ms,
             until_ms,

@@ -3,15 +3,22 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Json, Place};
+use holdfast_api::routes::conversations::channels::refused;
 use holdfast_api::{ApiError, App, Problem, expect_reply};
+use holdfast_base::clock::now_ms;
+use holdfast_compliance::retention::Interruptible;
+use holdfast_compliance::retention::preview::DiscardPreview;
 use holdfast_core::chat::{Reply, senders};
+use holdfast_core::compliance::row::ApprovalSubject;
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::erasure;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
+use holdfast_core::refusal::RefusalCode;
 use holdfast_core::retention::commands::{Action, HoldOrder};
 use holdfast_core::retention::row::{Hold, HoldNote};
 use holdfast_core::retention::{self, holds};
+use holdfast_core::security::admin_requests::{self, Part};
 use holdfast_core::sites::{self, Read, profile};
 use holdfast_core::text;
 use holdfast_core::view::{View, ViewExt};
@@ -134,14 +141,14 @@ pub(crate) struct HoldList {
     time_zone: String,
 }
 
-/// The legal holds, including released ones.
+/// The legal holds, including released ones, except those that name the caller.
 #[utoipa::path(get, path = "/admin/holds", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = HoldList), (status = "4XX", body = Problem)))]
-pub(crate) async fn list(State(app): State<App>, _admin: Admin) -> Result<axum::Json<HoldList>, ApiError> {
-    let list = app.look(|app| {
+pub(crate) async fn list(State(app): State<App>, Admin(caller): Admin) -> Result<axum::Json<HoldList>, ApiError> {
+    let list = app.look(move |app| {
         let view = app.node.projection();
-        let items =
-            holds::all(view)?.iter().rev().map(|(id, hold)| LegalHold::of(view, *id, hold)).collect::<Read<_>>()?;
+        let visible = holds::all(view)?.into_iter().rev().filter(|(_, hold)| !hold.names(caller.user().0));
+        let items = visible.map(|(id, hold)| LegalHold::of(view, id, &hold)).collect::<Read<_>>()?;
         let time_zone = view.row::<holdfast_core::rows::Settings>(Key::Settings)?.unwrap_or_default().time_zone.clone();
         Ok(HoldList { items, time_zone, preserved: retention::state(view)?.unwrap_or_default().preserved })
     });
@@ -237,7 +244,7 @@ pub(crate) async fn extend(
     Place(id): Place<u64>,
     Json(body): Json<HoldExtension>,
 ) -> Result<axum::Json<LegalHold>, ApiError> {
-    holds::find(app.node.projection(), id)?;
+    holds::find_for(app.node.projection(), id, caller.user().0)?;
     order(&app, caller, id, body, HoldNote::default()).await.map(axum::Json)
 }
 
@@ -259,6 +266,24 @@ pub(crate) async fn release(
     Place(id): Place<u64>,
     Json(body): Json<HoldRelease>,
 ) -> Result<(StatusCode, axum::Json<Approval>), ApiError> {
+    holds::find_for(app.node.projection(), id, caller.user().0)?;
     let approval = approvals::request(&app, caller, &body.reason, Some(Terms::HoldRelease(id))).await?;
     Ok((StatusCode::CREATED, axum::Json(approval)))
+}
+
+/// Counts the preserved evidence that only this hold covers, and that its release would discard.
+#[utoipa::path(get, path = "/admin/holds/{hold_id}/release-preview", tag = "admin", params(("hold_id" = String, Path)),
+    security(("bearer" = [])), responses((status = 200, body = DiscardPreview), (status = "4XX", body = Problem)))]
+pub(crate) async fn preview_release(
+    State(app): State<App>,
+    Admin(caller): Admin,
+    Place(id): Place<u64>,
+) -> Result<axum::Json<DiscardPreview>, ApiError> {
+    let view = app.node.projection();
+    // The approver may have another duty than the requester.
+    if !admin_requests::allows(view, caller.user().0, Part::Decide, ApprovalSubject::HoldRelease)? {
+        return Err(refused(RefusalCode::DutyRequired));
+    }
+    let hold = holds::find_for(view, id, caller.user().0)?;
+    app.look(move |app| Ok(axum::Json(DiscardPreview::of_release(&Interruptible(app), (id, hold), now_ms())?))).await
 }

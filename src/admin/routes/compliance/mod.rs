@@ -30,6 +30,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(retention::preview))
         .routes(routes!(retention::one, retention::set))
         .routes(routes!(retention::run))
+        .routes(routes!(retention::acknowledge))
         .routes(routes!(scrub::status, scrub::start))
         .routes(routes!(discovery::request))
         .routes(routes!(erasures::list, erasures::request))
@@ -37,4 +38,5 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(holds::list, holds::place))
         .routes(routes!(holds::extend))
         .routes(routes!(holds::release))
+        .routes(routes!(holds::preview_release))
 }

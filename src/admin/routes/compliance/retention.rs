@@ -8,6 +8,7 @@ use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_compliance::retention::preview::PolicyPreview;
 use holdfast_compliance::retention::{Interruptible, Task, next_task};
+use holdfast_core::access::is_open;
 use holdfast_core::chat::senders;
 use holdfast_core::compliance::approvals::has_sole_admin;
 use holdfast_core::compliance::terms::Terms;
@@ -106,6 +107,27 @@ pub(crate) struct OutsideZone {
     count: Option<u64>,
 }
 
+/// Messages of a conversation that another site, node or clock expired early. They are kept as evidence.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct EarlyExpiry {
+    /// The conversation.
+    channel_id: String,
+    /// Its name; empty unless it is a public channel.
+    name: String,
+    /// The number of preserved records.
+    records: u64,
+}
+
+fn expired_early(view: &dyn View, now_ms: u64) -> Read<Vec<EarlyExpiry>> {
+    let mut found = Vec::new();
+    for (id, row) in retention::removals::early(view, now_ms)? {
+        let is_public = view.row::<rows::Channel>(Key::Channel(id))?.is_some_and(|row| is_open(row.kind()));
+        let name = if is_public { subjects::channel_name(view, id.0)? } else { String::new() };
+        found.push(EarlyExpiry { channel_id: id.to_string(), name, records: row.records });
+    }
+    Ok(found)
+}
+
 /// The policies, and the state of expiry at this site. Times are Unix milliseconds.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct RetentionStatus {
@@ -128,6 +150,10 @@ pub(crate) struct RetentionStatus {
     purged_messages: u64,
     /// The sites that must be updated first.
     outdated_sites: Vec<String>,
+    /// The sites that have not confirmed the current policies. Until they have them, they go on with the earlier ones.
+    unconfirmed_sites: Vec<String>,
+    /// The conversations with messages that expired before the end of their period, unless that has been acknowledged.
+    expired_early: Vec<EarlyExpiry>,
     /// All sites, once retention is in use.
     outside_zone: Vec<OutsideZone>,
     /// Whether the organisation has only one admin, who can approve alone.
@@ -154,7 +180,7 @@ impl RetentionStatus {
     fn of(view: &dyn View) -> Read<Self> {
         let (now_ms, own, outdated) = (now_ms(), sites::own(view)?.unwrap_or_default(), profile::outdated_sites(view)?);
         // First, so that the counts below are complete if nothing is running.
-        let running = matches!(next_task(view, now_ms)?, Some(Task::Run | Task::Purge));
+        let running = matches!(next_task(view, now_ms)?, Some(Task::Run | Task::Purge | Task::Collect));
         let (state, mut outside_zone, mut outdated_sites) = (retention::state(view)?, Vec::new(), Vec::new());
         for site in sites::all(view)? {
             outdated_sites.extend(outdated.contains(&site.number).then(|| site.name.clone()));
@@ -171,6 +197,8 @@ impl RetentionStatus {
             running,
             purged_messages: state.purged,
             outdated_sites,
+            unconfirmed_sites: sites::retention::sites_behind(view)?,
+            expired_early: expired_early(view, now_ms)?,
             outside_zone,
             sole_admin: has_sole_admin(view)?,
         })
@@ -282,4 +310,15 @@ pub(crate) async fn run(
 ) -> Result<(StatusCode, axum::Json<RetentionStatus>), ApiError> {
     app.act(caller, Action::Run(body.confirm).into()).await?;
     Ok((StatusCode::ACCEPTED, RetentionStatus::read(&app).await?))
+}
+
+/// Ends the alarm `expired_early`. The messages stay preserved until the end of their period.
+#[utoipa::path(post, path = "/admin/retention/acknowledgement", tag = "admin", security(("bearer" = [])),
+    responses((status = 200, body = RetentionStatus), (status = "4XX", body = Problem)))]
+pub(crate) async fn acknowledge(
+    State(app): State<App>,
+    Admin(caller): Admin,
+) -> Result<axum::Json<RetentionStatus>, ApiError> {
+    app.act(caller, Action::Acknowledge(()).into()).await?;
+    RetentionStatus::read(&app).await
 }

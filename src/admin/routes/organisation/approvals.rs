@@ -7,6 +7,7 @@ use holdfast_api::routes::conversations::channels::refused;
 use holdfast_api::{ApiError, App, Problem, expect_reply};
 use holdfast_base::clock::now_ms;
 use holdfast_core::chat::{Reply, senders};
+use holdfast_core::compliance::account_origin::{self, AccountOrigin};
 use holdfast_core::compliance::commands::{Action, ApprovalRequest};
 use holdfast_core::compliance::row::{self, ApprovalState, ApprovalSubject};
 use holdfast_core::compliance::terms::Terms;
@@ -16,7 +17,6 @@ use holdfast_core::keys::Key;
 use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows::{Role, User};
-use holdfast_core::security::admin_requests::{self, Part};
 use holdfast_core::security::row::AdminRequest;
 use holdfast_core::view::{View, ViewExt as _};
 use holdfast_services::actions::Caller;
@@ -51,6 +51,9 @@ pub(crate) struct Approval {
     /// That user's display name.
     #[schema(required = true)]
     decider_name: Option<String>,
+    /// How that user's account was created.
+    #[schema(required = true)]
+    decider_account: Option<AccountOrigin>,
     /// When it was decided.
     #[schema(required = true)]
     decided_ms: Option<u64>,
@@ -110,6 +113,7 @@ impl Approval {
             state: row.state_at(now_ms()),
             decider_id: decider.map(|id| id.to_string()),
             decider_name: decider.map(|id| senders::name(view, id)).transpose()?,
+            decider_account: decider.filter(|id| id.0 != 0).map(|id| account_origin::of(view, id)).transpose()?,
             decided_ms: decider.map(|_| row.decided_ms),
             expires_ms: row.expires_ms,
             terms: row.terms.as_ref().map(|terms| ApprovalTerms::of(view, terms)).transpose()?,
@@ -128,11 +132,11 @@ impl Approval {
 /// The latest requests.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct ApprovalList {
-    /// Newest first; at most 200.
+    /// Newest first: the latest 200, and any older open ones.
     items: Vec<Approval>,
 }
 
-/// The latest approval requests of this site. With duties separated, only those that concern the caller's duty.
+/// The latest approval requests of this site, except those about the caller. With duties separated, only those that concern the caller's duty.
 #[utoipa::path(get, path = "/admin/approvals", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = ApprovalList), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(
@@ -143,7 +147,7 @@ pub(crate) async fn list(
         let (view, mut items) = (app.node.projection(), Vec::new());
         let is_auditor = view.row::<User>(Key::User(caller.user()))?.is_some_and(|user| user.role() == Role::Auditor);
         for row in approvals::latest(view)? {
-            if admin_requests::allows(view, caller.user().0, Part::See, row.subject())? {
+            if approvals::is_visible(view, &row, caller.user().0)? {
                 let mut item = Approval::of(view, &row)?;
                 // As in the audit log, an auditor does not see who is investigated.
                 if is_auditor && matches!(row.subject(), ApprovalSubject::Discovery | ApprovalSubject::HoldRelease) {
@@ -219,7 +223,7 @@ pub(crate) async fn decide(
     Json(body): Json<ApprovalDecision>,
 ) -> Result<axum::Json<Approval>, ApiError> {
     let request = approvals::find(app.node.projection(), id)?;
-    if !admin_requests::allows(app.node.projection(), caller.user().0, Part::See, request.subject())? {
+    if !approvals::is_visible(app.node.projection(), &request, caller.user().0)? {
         return Err(refused(RefusalCode::ApprovalNotFound));
     }
     if request.state_at(now_ms()) != ApprovalState::Pending {
@@ -240,5 +244,9 @@ pub(crate) async fn withdraw(
     Admin(caller): Admin,
     Place(id): Place<u64>,
 ) -> Result<StatusCode, ApiError> {
+    let view = app.node.projection();
+    if approvals::is_about(view, &*approvals::find(view, id)?, caller.user().0)? {
+        return Err(refused(RefusalCode::ApprovalNotFound));
+    }
     app.act(caller, Action::Withdraw(id).into()).await.map(|_| StatusCode::NO_CONTENT)
 }

@@ -8,6 +8,7 @@ use holdfast_api::page::{self, Collector, Page};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_core::chat::audit_log;
 use holdfast_core::chat::forms;
+use holdfast_core::compliance::approvals;
 use holdfast_core::event::Audit;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::{Key, name_hash};
@@ -177,7 +178,9 @@ const ACTIONS: &[&str] = &[
     "report.create",
     "report.decide",
     "restore.dismiss_task",
+    "retention.acknowledge",
     "retention.resume",
+    "retention.run",
     "retention.update",
     "scrub.start",
     "second_factor.enrol",
@@ -357,6 +360,12 @@ impl Filter {
         }
     }
 
+    /// Whether a record is asked for. The subject of a hold or request does not learn of it here.
+    fn selects(&self, view: &impl View, row: &rows::Audit) -> Result<bool, ViewError> {
+        Ok(self.matches(row)
+            && (self.reader.is_operator() || !approvals::is_audit_about(view, row, self.reader.user().0)?))
+    }
+
     fn matches(&self, row: &rows::Audit) -> bool {
         let asked = &self.asked;
         let action = asked.action.as_ref().is_none_or(|wanted| {
@@ -424,7 +433,8 @@ fn acts(app: &App, filter: &Filter, page: (u64, Collector<Audit>)) -> Result<Pag
         let whole = rows.len() == limits::PAGE_CHUNK_ROWS;
         for (index, row) in rows {
             before = index;
-            let shown = filter.matches(&row).then(|| filter.visible(app.node.projection(), &row)).transpose()?;
+            let view = app.node.projection();
+            let shown = filter.selects(view, &row)?.then(|| filter.visible(view, &row)).transpose()?;
             if !collector.offer(shown.map(|row| Audit::of(index, &row))) {
                 return Ok(collector.page(Some(index)));
             }

@@ -7,6 +7,7 @@ use axum::http::StatusCode;
 use holdfast_core::access::channel;
 use holdfast_core::chat::{extras, forms, reports, suspensions, threads};
 use holdfast_core::command::{CloseReport, Command, DecideReport, ReportMessage};
+use holdfast_core::compliance::approvals;
 use holdfast_core::event::{Message, Root};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
@@ -277,9 +278,11 @@ pub(crate) struct Moderation {
     reports: Vec<OwnReport>,
     /// From where one is kept out, until one is back.
     suspensions: Vec<OwnSuspension>,
+    /// The IDs of the pending approval requests that one is asked to decide, newest first.
+    approvals: Vec<String>,
 }
 
-/// Reports that one decides about, answers to one's own, and channels that one is kept out of.
+/// Reports and approval requests that one decides about, answers to one's own, and channels that one is kept out of.
 #[utoipa::path(get, path = "/moderation", tag = "moderation", security(("bearer" = [])),
     responses((status = 200, body = Moderation), (status = "4XX", body = Problem)))]
 pub(crate) async fn news(State(app): State<App>, user: Authed) -> Result<axum::Json<Moderation>, ApiError> {
@@ -310,7 +313,9 @@ pub(crate) async fn news(State(app): State<App>, user: Authed) -> Result<axum::J
             kept_out.push(OwnSuspension { channel_id, channel_name, until_ms: row.until_ms });
         }
         let reports = reports::of_reporter(view, who.0)?.iter().map(own).collect::<Result<_, ViewError>>()?;
-        Ok(Moderation { waiting: waiting.len(), reports, suspensions: kept_out })
+        let asked = approvals::waiting_for(view, &user.identity.user, holdfast_base::clock::now_ms())?;
+        let approvals = asked.iter().map(|row| row.id.to_string()).collect();
+        Ok(Moderation { waiting: waiting.len(), reports, suspensions: kept_out, approvals })
     };
     app.look(work).await.map(axum::Json)
 }

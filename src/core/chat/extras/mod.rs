@@ -51,7 +51,8 @@ pub(super) fn filled(
     let (sender, created_ms) = (source.sender, source.created_ms);
     let forwarded = Some(first.unwrap_or(rows::Forwarded { sender, created_ms, ..from }));
     let extras = Some(rows::Extras { forwarded, automatic, ..extras.clone() });
-    Ok(Some(SendMessage { body: source.body.clone(), files, extras, ..command.clone() }))
+    let body = super::groups::additions::forwarded_text(view, (channel, seq), &source)?;
+    Ok(Some(SendMessage { body, files, extras, ..command.clone() }))
 }
 
 /// Whether a message may have this with it.

@@ -68,6 +68,30 @@ pub(crate) fn notice_text(names: &[String], is_chinese: bool) -> String {
     }
 }
 
+/// Whether a text is that of a notice with this name in it.
+pub(crate) fn is_notice_of(text: &str, name: &str) -> bool {
+    let forms = [("[已将 ", " 加入对话]"), ("[Added ", " to the conversation]")];
+    forms
+        .iter()
+        .filter_map(|(start, end)| text.strip_prefix(start)?.strip_suffix(end))
+        .any(|names| names.contains(name))
+}
+
+/// The text of a notice without its names.
+pub(crate) fn anonymous_notice(view: &(impl View + ?Sized)) -> Result<String, ViewError> {
+    Ok(if settings::is_chinese(view)? { "[已添加对话成员]" } else { "[Added people to the conversation]" }.to_owned())
+}
+
+/// The text that a forward of a message has. That of a notice names nobody, because an erasure could not find the names in a copy.
+pub(crate) fn forwarded_text(
+    view: &(impl View + ?Sized),
+    (id, seq): (ChannelId, u64),
+    source: &rows::Message,
+) -> Result<String, ViewError> {
+    let is_notice = view.get(&Key::Addition(id, seq))?.is_some() && crate::machine::has_fifth_rules(view)?;
+    if is_notice { anonymous_notice(view) } else { Ok(source.body.clone()) }
+}
+
 /// Appends the notice to the group. `body` is for notifications and for clients that do not know additions.
 fn post_notice(ctx: &mut Context<'_>, id: ChannelId, body: String, addition: rows::Addition) -> Ruled<()> {
     let sender = UserId(ctx.actor.user);

@@ -126,6 +126,9 @@ pub struct ImportChannel {
     /// Its picture.
     #[prost(message, optional, tag = "4")]
     pub picture: Option<File>,
+    /// The existing conversations whose history it holds, so that their policies and holds cover it. Level 7.
+    #[prost(fixed64, repeated, tag = "5")]
+    pub continues: Vec<u64>,
 }
 
 /// Changes to the members of an importing conversation.
@@ -285,11 +288,14 @@ impl ImportMessages {
     }
 }
 
+const LATE: Late = Late::Overruled("it is part of an import: run the import again");
+
 impl ImportHistory {
     pub(crate) fn facts(&self) -> Facts {
         let Self { zone: _, action } = self;
         let ids = match action {
             Some(Action::Merge(_)) => return facts("import_history", 7, Late::Gone),
+            Some(Action::Channel(channel)) if !channel.continues.is_empty() => return facts("import_history", 7, LATE),
             Some(Action::People(batch)) => batch.people.len() as u64,
             Some(Action::Messages(batch)) => batch.ids(),
             Some(
@@ -302,9 +308,6 @@ impl ImportHistory {
             )
             | None => 1,
         };
-        Facts {
-            ids: ids.max(1),
-            ..facts("import_history", 6, Late::Overruled("it is part of an import: run the import again"))
-        }
+        Facts { ids: ids.max(1), ..facts("import_history", 6, LATE) }
     }
 }

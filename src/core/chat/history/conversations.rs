@@ -11,6 +11,7 @@ use crate::ids::{ChannelId, UserId};
 use crate::keys::{Key, name_hash};
 use crate::limits::GROUP_PEOPLE_MAX;
 use crate::refusal::RefusalCode;
+use crate::retention::{lineage, row::Lineage};
 use crate::rows::{self, ChannelKind, MemberRole, Reference};
 use crate::sites::{self, Read};
 use crate::view::{View, ViewExt as _};
@@ -35,7 +36,7 @@ pub fn find_conversation(view: &dyn View, row: &rows::Channel) -> Read<Option<Ch
 
 /// Links a source channel to a conversation. One that is new, empty or importing takes the source's name and topic, and becomes read-only.
 pub(super) fn import(ctx: &mut Context<'_>, command: &ImportChannel) -> Ruled<()> {
-    let ImportChannel { key, link, channel: wanted, picture } = command;
+    let ImportChannel { key, link, channel: wanted, picture, continues } = command;
     let id = if link.channel == 0 { create(ctx, wanted)? } else { ChannelId(link.channel) };
     let old = channel(&ctx.changes, id)?;
     if is_open(old.kind()) != is_open(wanted.kind()) {
@@ -60,6 +61,7 @@ pub(super) fn import(ctx: &mut Context<'_>, command: &ImportChannel) -> Ruled<()
     } else if !ctx.changes.row::<rows::Message>(Key::Message(id, 1))?.is_some_and(|first| first.is_imported()) {
         return Err(RefusalCode::StaleVersion.into());
     }
+    lineage::add(ctx, id, &Lineage { continues: continues.clone(), ..Lineage::default() })?;
     Ok(ctx.changes.put(Key::ImportedChannel(*key), ImportedChannel { channel: id.0, ..*link })?)
 }
 

@@ -93,11 +93,25 @@ pub fn check_ready(view: &dyn View) -> Ruled<()> {
     if !sites::profile::outdated_sites(view)?.is_empty() {
         return Err(RefusalCode::ImportSiteTooOld.into());
     }
-    let own = own_mark(view)?;
-    if view.row::<Reference>(Key::ImportSite)?.is_some_and(|mark| *mark != own) {
+    if importing_site(view)?.is_some_and(|number| number != site.number) {
         return Err(RefusalCode::ImportAtOtherSite.into());
     }
     Ok(())
+}
+
+/// The site at which an import was begun and not finished.
+pub fn begun_at(view: &dyn View) -> Read<Option<u32>> {
+    Ok(view.row::<Reference>(Key::ImportSite)?.map(|mark| mark.id.saturating_sub(1) as u32))
+}
+
+/// The site that owns the open import: where it was begun or, if that site is lost, its heir.
+pub fn importing_site(view: &dyn View) -> Read<Option<u32>> {
+    let begun = begun_at(view)?;
+    let Some((site, number)) = sites::own(view)?.zip(begun) else { return Ok(begun) };
+    if sites::safe::gone(view, &site)? & sites::bit(number) == 0 || !crate::machine::has_fifth_rules(view)? {
+        return Ok(begun);
+    }
+    Ok(sites::takeover::heir(view, &site, number)?.or(begun))
 }
 
 pub(crate) fn run(ctx: &mut Context<'_>, command: &ImportHistory) -> Ruled<Reply> {

@@ -97,7 +97,8 @@ fn entries_of(view: &impl View, (id, seq): (ChannelId, u64)) -> Ruled<Vec<Transc
         Ok(TranscriptEntry { sender, sender_name, created_ms, ..TranscriptEntry::default() })
     };
     let files = view.row::<rows::Files>(Key::Files(id, seq))?.map_or_else(Vec::new, |row| row.files.clone());
-    let (own, body) = (heading(source.sender, source.created_ms)?, source.body.clone());
+    let own = heading(source.sender, source.created_ms)?;
+    let body = super::groups::additions::forwarded_text(view, (id, seq), &source)?;
     let extras = extras::of_message(view, (id, seq))?.unwrap_or_default();
     let ai = extras.automatic.as_ref().is_some_and(|mark| mark.kind() == AutomaticKind::Ai);
     let Some(from) = extras.forwarded else {

@@ -9,8 +9,12 @@ use crate::keys::Key;
 use crate::machine::Applied;
 use crate::retention::commands::{Action, Evidence};
 use crate::retention::row::Removal;
-use crate::rows::Value;
+use crate::rows::{File, Value};
 use crate::view::Write;
+
+fn is_awaited(applied: &Applied, file: &File) -> bool {
+    applied.writes.iter().any(|write| matches!(&write.after, Some(Value::AwaitedFile(row)) if row.hash == file.hash))
+}
 
 impl Reading<'_> {
     /// Adds an item for each version that a record preserved, because the other items carry only the last one. Expired messages are merged as
@@ -22,12 +26,13 @@ impl Reading<'_> {
                 (Key::Preserved(channel, _), None, Some(Value::Preserved(row)))
                     if !is_purge || row.removal() != Removal::Expired =>
                 {
-                    let command = Action::Preserve(Evidence {
-                        channel: channel.0,
-                        rows: vec![(**row).clone()],
-                        held_members: Vec::new(),
-                    })
-                    .into();
+                    let mut row = (**row).clone();
+                    // The site that has such a file sends this evidence again.
+                    let awaited = row.files.extract_if(.., |file| is_awaited(applied, file));
+                    row.absent_files.extend(awaited);
+                    let command =
+                        Action::Preserve(Evidence { channel: channel.0, rows: vec![row], held_members: Vec::new() })
+                            .into();
                     self.drafts.push(Some(Draft {
                         header,
                         actor: Actor::system(),

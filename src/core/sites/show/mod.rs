@@ -12,7 +12,7 @@ pub(super) use marks::live_message;
 
 use super::ledger::Ledger;
 use super::name::{Kind, Name};
-use super::{Read, audit_copies, cells, preferences, presses, settings, split, votes};
+use super::{Read, cells, extension, settings, split};
 use crate::chat::Ruled;
 use crate::ids::UserId;
 use crate::keys::Key;
@@ -27,22 +27,15 @@ pub(super) fn is_exact(kind: Kind) -> bool {
 
 /// Brings the rows of a cell up to date.
 pub(super) fn cell(ledger: &mut Ledger<'_, '_>, name: &Name) -> Ruled<()> {
+    if let Some(show) = extension::show_of_older_sort(name)
+        && has_fourth_rules(ledger.view())?
+    {
+        return show(ledger, name);
+    }
     match name.kind() {
-        _ if super::retention::key_of(name).is_some() && has_fourth_rules(ledger.view())? => {
-            super::retention::show(ledger, name)
-        }
-        _ if name.scope == audit_copies::SCOPE && has_fourth_rules(ledger.view())? => {
-            Ok(audit_copies::show(ledger, name)?)
-        }
-        _ if votes::is_named(name) && has_fourth_rules(ledger.view())? => votes::show(ledger, name),
-        _ if presses::key_of(name).is_some() && has_fourth_rules(ledger.view())? => presses::show(ledger, name),
-        _ if preferences::is_named(name) && has_fourth_rules(ledger.view())? => preferences::show(ledger, name),
         Kind::SiteRemoved | Kind::SiteLost => marks::adopt_plans(ledger),
-        Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer => Ok(()),
+        Kind::HomeSite | Kind::SiteProfile | Kind::DrillRequest | Kind::DrillAnswer | Kind::Extension => Ok(()),
         Kind::Site | Kind::Zone | Kind::Placement | Kind::Participants | Kind::ThreadId => Ok(()),
-        Kind::Setting if super::groups::key_of(name).is_some() && has_fourth_rules(ledger.view())? => {
-            super::groups::show(ledger, name)
-        }
         Kind::Setting => match split::whole_of(name) {
             Some(whole) if has_fourth_rules(ledger.view())? && cells::exists(ledger.view(), &whole)? => {
                 cell(ledger, &whole)

@@ -18,7 +18,7 @@ const RELEASED: &str = concat!(
 );
 const RELEASED_BLAKE3: &str = "5e5e1ca85c1a45de65bb1dd5370bcfcf54680e444af839d213acc50dd6282a3f";
 const RELEASED_FORMAT: u32 = 5;
-/// The rows of the next format: none yet. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
+/// The rows of the next format. `UPDATE_GOLDEN=1` writes them anew, as long as it is not released.
 const PRESENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/rows-v6.txt");
 
 fn present() -> String {

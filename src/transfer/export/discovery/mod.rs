@@ -1,44 +1,61 @@
 //! An e-discovery export: the messages that an approval selects, with their preserved versions, as records, HTML and CSV.
 
+mod attachments;
+mod coverage;
 mod csv;
+mod history;
 mod html;
+mod readable;
 mod records;
 mod selection;
+mod timeline;
 mod wording;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_api::ApiError;
-use holdfast_archive::model::{MembershipChange, Message};
+use holdfast_archive::model::{Coverage, EarlierValue};
 use holdfast_archive::native::{Provenance, messages_part};
+use holdfast_base::clock::now_ms;
 use holdfast_core::compliance::discovery;
-use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
-use holdfast_core::retention::row::{Preserved, PreservedKind};
+use holdfast_core::retention::changes::PEOPLE;
+use holdfast_core::retention::row::Preserved;
 use holdfast_core::retention::scan;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt as _};
 use html::Pages;
 use selection::{Selection, is_membership};
+use timeline::Timeline;
 use wording::Wording;
 
 use super::exporter::Exporter;
 use super::output::Lane;
-use crate::limits::DISCOVERY_PAGE_BYTES;
 
 pub(super) struct Discovery<'a> {
     pub(super) selection: Selection,
+    pub(super) timeline: Timeline,
     wording: Wording<'a>,
     pages: Pages,
-    /// The slots of the current conversation's preserved rows that were written beside their message.
-    written: BTreeSet<u64>,
+    /// By the ID of their message.
+    reports: BTreeMap<u64, Vec<Arc<rows::Report>>>,
+    /// Of the conversations so far.
+    coverages: Vec<Coverage>,
+    earlier_values: Vec<EarlierValue>,
 }
 
 impl<'a> Discovery<'a> {
     pub(super) fn new(view: &'a dyn View, approval: u64) -> Result<Self, ApiError> {
         let (selection, wording) = (Selection::new(discovery::terms(view, approval)?), Wording::new(view)?);
-        Ok(Self { selection, wording, pages: Pages::default(), written: BTreeSet::new() })
+        let mut reports = BTreeMap::<_, Vec<_>>::new();
+        for found in scan::by_id::<rows::Report>(view, Key::Report) {
+            let row = found?.1;
+            reports.entry(row.message).or_default().push(row);
+        }
+        let (timeline, pages, coverages, earlier_values) = Default::default();
+        Ok(Self { selection, timeline, wording, pages, reports, coverages, earlier_values })
     }
 }
 
@@ -49,6 +66,7 @@ impl<'a> Exporter<'a> {
 
     pub(super) fn write_discovery(&mut self, provenance: &Provenance) -> Result<(), ApiError> {
         let (mut written, mut links) = (Vec::new(), String::new());
+        self.missing.sites = coverage::sites_with_gaps(self.view)?;
         for (id, last_seq) in self.plan_discovery()? {
             let hidden = || {
                 Arc::new(rows::Channel {
@@ -59,8 +77,8 @@ impl<'a> Exporter<'a> {
                 })
             };
             let row = self.view.row(Key::Channel(id))?.unwrap_or_else(hidden);
-            if self.write_conversation(&row, last_seq)? {
-                links += &self.discovery()?.pages.link();
+            if let Some(link) = self.write_conversation(&row, last_seq)? {
+                links += &link;
                 written.push(row);
             }
         }
@@ -69,119 +87,91 @@ impl<'a> Exporter<'a> {
         written.iter().try_for_each(|row| self.write_memberships(row))?;
         self.output.end_records("memberships.jsonl")?;
         self.output.end(Lane::Table, "csv/memberships.csv")?;
+        std::mem::take(&mut self.discovery()?.coverages).iter().try_for_each(|one| self.output.add_record(one))?;
+        self.output.end_records("coverage.jsonl")?;
+        let names = self.earlier_names()?;
+        let values = std::mem::take(&mut self.discovery()?.earlier_values);
+        values.iter().chain(&names).try_for_each(|value| self.output.add_record(value))?;
+        self.output.end_records("changes.jsonl")?;
         self.write_people()?;
-        let index = html::index(&Wording::new(self.view)?, provenance, &self.counts, &self.missing, &links)?;
+        let index = html::index(&Wording::new(self.view)?, provenance, (&self.counts, &self.missing), &links, &names)?;
         self.output.add_part("index.html", index.as_bytes())
+    }
+
+    /// Those of the people whom the export refers to, or the request names.
+    fn earlier_names(&mut self) -> Result<Vec<EarlierValue>, ApiError> {
+        let (mut rows, requested) = (Vec::new(), self.discovery()?.selection.terms.users.clone());
+        for found in scan::by_id::<Preserved>(self.view, |slot| Key::Preserved(PEOPLE, slot)) {
+            let row = Arc::unwrap_or_clone(found?.1);
+            if self.people.contains(&row.author) || requested.contains(&row.author) {
+                self.refer_to(row.author);
+                rows.push(row);
+            }
+        }
+        self.earlier_values(PEOPLE, rows)
     }
 
     /// The conversations to read, each with its last `seq`. Of one that has left this site's zones, only preserved rows are read.
     fn plan_discovery(&mut self) -> Result<BTreeMap<ChannelId, u64>, ApiError> {
-        let (view, mut planned, mut next) = (self.view, BTreeMap::new(), Some(0));
+        let (view, mut planned, mut next) = (self.view, BTreeMap::new(), Some(PEOPLE.0 + 1));
         let last = Key::Preserved(ChannelId(u64::MAX), u64::MAX);
         while let Some(first) = next
             && let Some((Key::Preserved(id, _), _)) =
                 view.scan(Key::Preserved(ChannelId(first), 0)..=last, Direction::Up, 1)?.pop()
         {
-            planned.extend(self.discovery()?.selection.may_include(id.0).then_some((id, 0)));
+            planned.extend(self.discovery()?.selection.may_include(view, id.0)?.then_some((id, 0)));
             next = id.0.checked_add(1);
         }
         for found in scan::by_id::<rows::Channel>(view, |id| Key::Channel(ChannelId(id))) {
             let id = ChannelId(found?.0);
-            if self.discovery()?.selection.may_include(id.0) {
+            if self.discovery()?.selection.may_include(view, id.0)? {
                 planned.insert(id, self.plan_channel(id)?);
             }
         }
         Ok(planned)
     }
 
-    /// Returns whether the conversation is part of the export.
-    fn write_conversation(&mut self, channel: &rows::Channel, last_seq: u64) -> Result<bool, ApiError> {
+    /// Returns its line in the index, if the conversation is part of the export.
+    fn write_conversation(&mut self, channel: &rows::Channel, last_seq: u64) -> Result<Option<String>, ApiError> {
         let (view, id, discovery) = (self.view, ChannelId(channel.id), self.discovery()?);
         discovery.selection.enter(view, id)?;
-        discovery.pages = Pages { channel: id.0, title: discovery.wording.channel(channel)?, ..Pages::default() };
-        discovery.written.clear();
+        discovery.timeline = Timeline::default();
+        let (before, mut changes, mut has_preserved) = (self.counts.messages, Vec::new(), false);
         self.write_messages(id, last_seq)?;
         // After the live messages, so that one which is removed meanwhile is not missed.
         for found in scan::by_id::<Preserved>(view, |slot| Key::Preserved(id, slot)) {
             self.job.check_cancelled()?;
             let ((slot, row), discovery) = (found?, self.discovery()?);
-            if !discovery.written.contains(&slot) && discovery.selection.includes_preserved(&row) {
-                self.write_preserved(&row)?;
+            if discovery.selection.includes_preserved(&row) {
+                discovery.timeline.add_preserved(slot, &row);
+                has_preserved = true;
+            } else if row.kind().is_change() && !is_membership(&row) {
+                changes.push(Arc::unwrap_or_clone(row));
             }
         }
-        let Discovery { selection, wording, pages, .. } = self.discovery()?;
-        if pages.messages == 0 && !selection.is_whole() {
-            return Ok(false);
+        let has_messages = has_preserved || self.counts.messages > before;
+        let selection = &self.discovery()?.selection;
+        let (terms, is_whole) = (selection.terms.clone(), selection.is_whole());
+        if !has_messages && !selection.is_requested() {
+            return Ok(None);
         }
-        let (name, page) = pages.turn(wording, false);
+        let expired_before_ms = self.note_expiry(id, terms.from_ms.unwrap_or(0))?;
+        if !has_messages && !is_whole {
+            return Ok(None);
+        }
+        let coverage = Coverage { expired_before_ms, ..coverage::of(view, id, &terms, now_ms())? };
+        let values = self.earlier_values(id, changes)?;
+        let Discovery { wording, pages, earlier_values, .. } = self.discovery()?;
+        let body = html::conversation(wording, channel, &coverage, &values, &history::memberships(view, id)?)?;
+        *pages = Pages { channel: id.0, title: wording.channel(channel)?, body, ..Pages::default() };
+        earlier_values.extend(values);
+        self.write_timeline(id)?;
+        let Discovery { wording, pages, coverages, .. } = self.discovery()?;
+        let ((name, page), link) = (pages.turn(wording, false), pages.link(wording, &coverage));
+        coverages.push(coverage);
         self.output.add_part(&name, page.as_bytes())?;
         self.output.end_records(&messages_part(&id.to_string()))?;
         self.output.end(Lane::Preserved, &format!("preserved/{id}.jsonl"))?;
-        self.output.end(Lane::Table, &format!("csv/{id}.csv")).map(|()| true)
-    }
-
-    /// Writes a live message, followed by its preserved versions.
-    pub(super) fn write_evidence(&mut self, mut record: Message, row: &rows::Message) -> Result<(), ApiError> {
-        for press in records::presses(self.view, row, !record.data.is_empty())? {
-            record.presses.push(self.press_record(press.user, press.at_ms, &press.input));
-        }
-        self.write_readable(Lane::Records, &record)?;
-        if row.edits == 0 && record.data.is_empty() {
-            return Ok(());
-        }
-        let (channel, mut keys) = (ChannelId(self.discovery()?.pages.channel), Vec::new());
-        for found in scan::rows::<Preserved>(self.view, Preserved::usual_keys(channel, row.id)) {
-            let (key, old) = found?;
-            keys.extend((old.message == row.id && !is_membership(&old)).then_some((old.kind, old.written_ms, key)));
-        }
-        keys.sort_unstable();
-        for (_, _, key) in keys {
-            self.discovery()?.written.insert(key.rank() as u64);
-            self.view.row::<Preserved>(key)?.map_or(Ok(()), |old| self.write_preserved(&old))?;
-        }
-        Ok(())
-    }
-
-    fn write_preserved(&mut self, row: &Preserved) -> Result<(), ApiError> {
-        let record = self.preserved_record(row)?;
-        self.counts.preserved += 1;
-        self.write_readable(Lane::Preserved, &record)
-    }
-
-    fn write_readable(&mut self, lane: Lane, record: &Message) -> Result<(), ApiError> {
-        let Discovery { wording, pages, .. } = self.discovery()?;
-        let (sender, details) = (wording.person(&record.sender)?, wording.details(record)?);
-        let full_page = (pages.body.len() >= DISCOVERY_PAGE_BYTES).then(|| pages.turn(wording, true));
-        let mut lines = if pages.messages == 0 { csv::header(&csv::MESSAGE_COLUMNS) } else { String::new() };
-        lines += &csv::message(wording, record, &sender, &details);
-        pages.body += &html::message(wording, record, &sender, &details);
-        pages.messages += 1;
-        full_page.map_or(Ok(()), |(name, page)| self.output.add_part(&name, page.as_bytes()))?;
-        self.output.append(Lane::Table, lines.as_bytes())?;
-        self.output.add_line(lane, record)
-    }
-
-    /// Writes the recorded joins and leaves, and the joins of the current members, by time.
-    fn write_memberships(&mut self, channel: &rows::Channel) -> Result<(), ApiError> {
-        let (id, wording, mut changes) = (ChannelId(channel.id), Wording::new(self.view)?, BTreeSet::new());
-        for found in scan::by_id::<rows::Member>(self.view, |user| Key::Member(id, UserId(user))) {
-            let (user, row) = found?;
-            changes.insert((row.joined_ms, user, true));
-        }
-        for found in scan::by_id::<Preserved>(self.view, |slot| Key::Preserved(id, slot)) {
-            let row = found?.1;
-            changes
-                .extend(is_membership(&row).then(|| (row.written_ms, row.author, row.kind() == PreservedKind::Joined)));
-        }
-        let title = wording.channel(channel)?;
-        for (at_ms, user, joined) in changes {
-            let record = MembershipChange { channel: id.to_string(), person: self.refer_to(user), at_ms, joined };
-            let change = if joined { "joined" } else { "left" };
-            let line =
-                csv::line(&[&wording.time(at_ms), &format!("#{id}"), &title, &wording.person(&record.person)?, change]);
-            self.output.append(Lane::Table, line.as_bytes())?;
-            self.output.add_record(&record)?;
-        }
-        Ok(())
+        self.output.end(Lane::Table, &format!("csv/{id}.csv")).map(|()| Some(link))
     }
 }

@@ -9,7 +9,7 @@ use holdfast_core::compliance::discovery::DiscoveryTerms;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::row::{Preserved, PreservedKind};
-use holdfast_core::retention::scan;
+use holdfast_core::retention::{lineage, scan};
 use holdfast_core::view::View;
 use holdfast_core::{rows, sites, text};
 
@@ -21,7 +21,7 @@ const ALL: u8 = PERSON | TIME | WORD;
 
 pub(in crate::export) struct Selection {
     /// Its words are in search form.
-    terms: DiscoveryTerms,
+    pub(super) terms: DiscoveryTerms,
     /// The criteria that every message of the current conversation meets.
     given: u8,
     /// The criteria met by each of its messages that has preserved versions.
@@ -43,8 +43,14 @@ impl Selection {
     }
 
     /// Whether a conversation can have selected messages. A person may have written anywhere.
-    pub(in crate::export) fn may_include(&self, channel: u64) -> bool {
-        self.names(channel) || !self.terms.users.is_empty()
+    pub(in crate::export) fn may_include(&self, view: &dyn View, channel: u64) -> sites::Read<bool> {
+        Ok(!self.terms.users.is_empty()
+            || with_continued(view, ChannelId(channel))?.into_iter().any(|id| self.names(id)))
+    }
+
+    /// Whether the request names the current conversation, or one of its people.
+    pub(super) const fn is_requested(&self) -> bool {
+        self.given & PERSON != 0
     }
 
     /// Whether all of the current conversation is of interest, even if no message is selected.
@@ -54,10 +60,12 @@ impl Selection {
 
     /// Moves on to a conversation.
     pub(super) fn enter(&mut self, view: &dyn View, channel: ChannelId) -> Result<(), ApiError> {
-        let mut has_person = self.names(channel.0);
-        for user in self.terms.users.iter().copied().map(UserId) {
-            has_person |=
-                view.get(&Key::Member(channel, user))?.or(view.get(&Key::HeldMember(channel, user))?).is_some();
+        let mut has_person = false;
+        for id in with_continued(view, channel)? {
+            has_person |= self.names(id);
+            for user in self.terms.users.iter().copied().map(UserId) {
+                has_person |= lineage::has_been_member(view, ChannelId(id), user)?;
+            }
         }
         let is_timeless = self.terms.from_ms.or(self.terms.until_ms).is_none();
         self.given = bit(PERSON, has_person) | bit(TIME, is_timeless) | bit(WORD, self.terms.words.is_empty());
@@ -70,7 +78,7 @@ impl Selection {
             let criteria = self.criteria(&row);
             if is_membership(&row) {
                 self.given |= criteria & PERSON;
-            } else {
+            } else if !row.kind().is_change() {
                 *self.met.entry(row.message).or_default() |= criteria;
             }
         }
@@ -126,8 +134,13 @@ impl Selection {
 
     /// Call it after [`Self::includes_live`] has seen the whole conversation.
     pub(super) fn includes_preserved(&self, row: &Preserved) -> bool {
-        !is_membership(row) && self.given | self.met.get(&row.message).unwrap_or(&0) | self.criteria(row) == ALL
+        !row.kind().is_change() && self.given | self.met.get(&row.message).unwrap_or(&0) | self.criteria(row) == ALL
     }
+}
+
+/// The ID of a conversation, and of those whose imported history it holds.
+pub(super) fn with_continued(view: &dyn View, channel: ChannelId) -> sites::Read<Vec<u64>> {
+    Ok(lineage::of(view, channel)?.continues.iter().copied().chain([channel.0]).collect())
 }
 
 const fn bit(criterion: u8, is_met: bool) -> u8 {

@@ -1,12 +1,14 @@
 //! Names, times and the details of messages as plain text, in the organisation's language and time zone.
 
 use holdfast_api::ApiError;
-use holdfast_archive::model::{Mark, Message, Removed};
+use holdfast_archive::model::{Coverage, Mark, Message, Removed};
 use holdfast_core::chat::buttons::MessageActions;
 use holdfast_core::chat::polls::Poll;
 use holdfast_core::chat::senders;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::retention::lineage;
+use holdfast_core::retention::row::Origin;
 use holdfast_core::view::{View, ViewExt as _};
 use holdfast_core::{erasure, rows};
 use jiff::tz::TimeZone;
@@ -50,8 +52,54 @@ impl<'a> Wording<'a> {
         Ok(ids.into_iter().map(|id| self.person(&id.to_string())).collect::<Result<Vec<_>, _>>()?.join(", "))
     }
 
+    /// A direct or group message is known by everyone who was ever in it.
     pub(super) fn channel(&self, row: &rows::Channel) -> Result<String, ApiError> {
-        if row.direct.is_empty() { Ok(format!("#{}", row.name)) } else { self.people(&row.direct) }
+        if lineage::origin(self.view, row)? != Origin::Group {
+            return Ok(format!("#{}", row.name));
+        }
+        let mut people = lineage::people(self.view, ChannelId(row.id))?;
+        people.extend(&row.direct);
+        let people = self.people(people)?;
+        Ok(if row.name.is_empty() { people } else { format!("{}: {people}", row.name) })
+    }
+
+    /// The same by ID, which is all that this site has of a conversation outside its zones.
+    pub(super) fn channel_by_id(&self, id: &str) -> Result<String, ApiError> {
+        let row = self.view.row::<rows::Channel>(Key::Channel(ChannelId(id.parse().unwrap_or(0))))?;
+        row.map_or_else(|| Ok(id.to_owned()), |row| self.channel(&row))
+    }
+
+    pub(super) fn retention(&self, coverage: &Coverage) -> String {
+        let (delete, preserve) = (coverage.delete_after_days, coverage.preserve_days);
+        let deletion = match (delete, self.is_chinese) {
+            (0, _) => self.label("Messages never expire.", "消息永不过期。").to_owned(),
+            (_, false) => format!("Messages expire at an age of {delete} days."),
+            (_, true) => format!("消息在 {delete} 天后过期。"),
+        };
+        match (preserve, self.is_chinese) {
+            (0, _) => deletion,
+            (_, false) => format!("{deletion} Removed versions are preserved until an age of {preserve} days."),
+            (_, true) => format!("{deletion}被移除的版本留存至第 {preserve} 天。"),
+        }
+    }
+
+    /// What has expired, and from when a conversation is complete.
+    pub(super) fn completeness(&self, coverage: &Coverage) -> String {
+        let expired = coverage.expired_before_ms.map(|ms| self.time(ms)).map(|time| match self.is_chinese {
+            false => format!("Messages from before {time} have expired; only preserved ones are here. "),
+            true => format!("{time} 之前的消息已过期，此处只有已留存的部分。"),
+        });
+        let complete = match (coverage.complete_from_ms.map(|ms| self.time(ms)), self.is_chinese) {
+            (Some(time), false) => format!(
+                "Complete, with all versions, for messages sent from {time} on. Earlier ones may have been edited or deleted without a copy."
+            ),
+            (Some(time), true) => {
+                format!("{time} 起发送的消息及其所有版本均完整。更早的消息可能已被编辑或删除，且没有留存副本。")
+            }
+            (None, false) => "Messages may have been edited or deleted without a copy.".to_owned(),
+            (None, true) => "消息可能已被编辑或删除，且没有留存副本。".to_owned(),
+        };
+        expired.unwrap_or_default() + &complete
     }
 
     fn mark(&self, mark: &Mark) -> Result<String, ApiError> {
@@ -59,16 +107,25 @@ impl<'a> Wording<'a> {
     }
 
     fn removal(&self, removed: &Removed) -> Result<String, ApiError> {
-        let cause = match removed.cause.as_str() {
-            "edited" => self.label("changed", "已修改"),
-            "expired" => self.label("expired", "已过期"),
-            _ => self.label("deleted", "已删除"),
-        };
-        Ok(format!("{cause}: {}, {}", self.person(&removed.by)?, self.time(removed.at_ms)))
+        let (person, time) = (self.person(&removed.by)?, self.time(removed.at_ms));
+        Ok(match (removed.cause.as_str(), removed.early, self.is_chinese) {
+            ("edited", _, false) => format!("Replaced by {person} at {time}"),
+            ("edited", _, true) => format!("{person} 于 {time} 修改"),
+            ("expired", true, false) => format!("Expired at {time}, before the end of its period"),
+            ("expired", true, true) => format!("于 {time} 过期，当时期限尚未届满"),
+            ("expired", false, false) => format!("Expired at {time}"),
+            ("expired", false, true) => format!("于 {time} 过期"),
+            (_, _, false) => format!("Deleted by {person} at {time}"),
+            (_, _, true) => format!("{person} 于 {time} 删除"),
+        })
     }
 
-    /// What a message has beside its text, edit history and files, each with a label.
-    pub(super) fn details(&self, message: &Message) -> Result<Vec<(&'static str, String)>, ApiError> {
+    /// What a message has beside its text, edit history and files and links, each with a label. A preserved vote needs the `poll` of its message.
+    pub(super) fn details(
+        &self,
+        message: &Message,
+        poll: Option<&Poll>,
+    ) -> Result<Vec<(&'static str, String)>, ApiError> {
         let mut lines = Vec::new();
         let mut add = |english, chinese, text: Option<String>| {
             lines.extend(text.map(|text| (self.label(english, chinese), text)))
@@ -77,8 +134,11 @@ impl<'a> Wording<'a> {
         add("Preserved", "已留存", message.removed.as_ref().map(|removed| self.removal(removed)).transpose()?);
         add("Deleted", "删除时间", (message.deleted_ms > 0).then(|| self.time(message.deleted_ms)));
         add("Edited", "编辑时间", (message.edited_ms > 0).then(|| self.time(message.edited_ms)));
-        add("Reply to", "回复", message.thread.as_ref().map(|id| format!("#{id}")));
-        add("Quotes", "引用", message.quote.as_ref().map(|id| format!("#{id}")));
+        add(
+            "Also sent to",
+            "同时发送到",
+            message.also_to_channel.then(|| self.label("the channel", "频道").to_owned()),
+        );
         add("Forwarded from", "转发自", mark(&message.forwarded)?);
         add("Pinned by", "置顶者", mark(&message.pin)?);
         add("Automatic", "自动消息", message.automatic.as_ref().map(|label| format!("{} {}", label.kind, label.model)));
@@ -86,10 +146,11 @@ impl<'a> Wording<'a> {
             let (sender, time) = (self.person(&entry.sender)?, self.time(entry.created_ms));
             add("Forwarded message", "转发的消息", Some(format!("{sender}, {time}: {}", entry.text)));
         }
-        let (poll, actions) = (Poll::from_data(&message.data), MessageActions::from_data(&message.data));
-        add("Data", "数据", (poll.is_none() && !message.data.is_empty()).then(|| message.data.clone()));
-        let options = poll.map(|poll| poll.options).unwrap_or_default();
-        for (at, option) in options.iter().enumerate() {
+        let (own_poll, actions) = (Poll::from_data(&message.data), MessageActions::from_data(&message.data));
+        add("Data", "数据", (own_poll.is_none() && !message.data.is_empty()).then(|| message.data.clone()));
+        let options = own_poll.as_ref().or(poll).map_or(&[][..], |poll| &poll.options);
+        for (at, option) in options.iter().enumerate().filter(|_| own_poll.is_some() || !message.vote_counts.is_empty())
+        {
             let count = message.vote_counts.get(at).map(|count| format!(" ({count})")).unwrap_or_default();
             add("Poll option", "投票选项", Some(format!("{}. {option}{count}", at + 1)));
         }
@@ -99,7 +160,12 @@ impl<'a> Wording<'a> {
                 .iter()
                 .map(|at| format!("{}. {}", at + 1, options.get(*at as usize).map_or("", String::as_str)))
                 .collect();
-            add("Vote", "投票", Some(format!("{}: {}{}", self.person(&vote.person)?, chosen.join(", "), vote.note)));
+            let (person, time) = (self.person(&vote.person)?, self.time(vote.at_ms));
+            add(
+                "Vote",
+                "投票",
+                Some(format!("{person}, {time}: {} {}", chosen.join(", "), vote.note).trim_end().to_owned()),
+            );
         }
         for button in actions.iter().flat_map(|actions| &actions.buttons) {
             add("Button", "按钮", Some(format!("{} ({})", button.label, button.id)));
@@ -109,11 +175,38 @@ impl<'a> Wording<'a> {
                 (self.person(&press.person)?, self.time(press.at_ms), serde_json::json!(press.values));
             add("Pressed by", "点击者", Some(format!("{person}, {time}: {} {values}", press.button)));
         }
+        lines.extend(self.responses(message)?);
+        Ok(lines)
+    }
+
+    /// The reactions, confirmations and reports of a message.
+    fn responses(&self, message: &Message) -> Result<Vec<(&'static str, String)>, ApiError> {
+        let mut lines = Vec::new();
+        let mut add = |english, chinese, text: String| lines.push((self.label(english, chinese), text));
         for reaction in &message.reactions {
-            add("Reaction", "表情回应", Some(format!("{} {}", reaction.emoji, self.people(&reaction.people)?)));
+            add("Reaction", "表情回应", format!("{} {}", reaction.emoji, self.people(&reaction.people)?));
         }
         for confirmation in message.confirmations.iter().flatten() {
-            add("Confirmed by", "确认者", Some(self.mark(confirmation)?));
+            add("Confirmed by", "确认者", self.mark(confirmation)?);
+        }
+        for report in &message.reports {
+            let reason = match report.reason.as_str() {
+                "abuse" => self.label("abuse", "辱骂或威胁"),
+                "spam" => self.label("spam", "垃圾信息"),
+                "confidential" => self.label("confidential", "泄露机密"),
+                _ => self.label("other", "其他"),
+            };
+            let (person, time) = (self.person(&report.person)?, self.time(report.at_ms));
+            add("Reported by", "举报人", format!("{person}, {time} ({reason}) {}", report.text).trim_end().to_owned());
+        }
+        for decision in &message.report_decisions {
+            let outcome = if decision.deleted {
+                self.label("deleted", "已删除")
+            } else {
+                self.label("not deleted", "未删除")
+            };
+            let (person, time) = (self.person(&decision.person)?, self.time(decision.at_ms));
+            add("Report decided by", "举报处理人", format!("{person}, {time}: {outcome}"));
         }
         Ok(lines)
     }

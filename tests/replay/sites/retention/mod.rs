@@ -24,8 +24,6 @@ use holdfast::core::view::View;
 use super::world::{Site, by};
 use crate::replay::live::live;
 
-type Job = fn(&dyn View, &mut jobs::Submit<'_>) -> Ruled<()>;
-
 fn change(target: u64, delete_after_days: u32, preserve_days: u32) -> PolicyChange {
     PolicyChange { target, periods: Some(RetentionPeriods { delete_after_days, preserve_days }) }
 }
@@ -68,14 +66,16 @@ impl Site {
         if retention.is_some() {
             self.ok(Actor::system(), Action::Tick(0));
         }
-        let current = Profile { annexes: true, retention, ..Profile::default() };
-        if profile::of(&self.node.view, self.own().number).unwrap() != current {
+        let Some(own) = sites::own(&self.node.view).unwrap() else { return };
+        let extensions = sites::extension::fills::request(&self.node.view, &own).unwrap();
+        let current = Profile { annexes: true, retention, extensions, ..Profile::default() };
+        if profile::of(&self.node.view, own.number).unwrap() != current {
             self.run(Actor::system(), profile::action(Kind::SiteProfile, 0, &current));
         }
     }
 
     /// Runs a job without interruption. Returns whether it was allowed.
-    fn job(&mut self, job: Job) -> bool {
+    fn job(&mut self, job: impl FnOnce(&dyn View, &mut jobs::Submit<'_>) -> Ruled<()>) -> bool {
         let cell = RefCell::new(self);
         job(&live(&cell, |site| &site.node), &mut |action| {
             Ok(cell.borrow_mut().run(Actor::system(), action).outcome.map(drop)?)
@@ -91,7 +91,9 @@ impl Site {
             backup.ok(Actor::system(), command);
         }
         backup.job(jobs::purge);
-        backup.admin(SiteAction::Resume(true));
+        if sites::own(&backup.node.view).unwrap().is_some() {
+            backup.admin(SiteAction::Resume(true));
+        }
         *self = backup;
     }
 

@@ -38,6 +38,9 @@ impl Two {
         let mut two = Self { sites: [first, second], channel, user };
         two.sync();
         two.pass(8);
+        // The second site verifies its first date when it has heard of the first site's.
+        two.sync();
+        two.sites[1].tick();
         two.sync();
         two
     }
@@ -141,6 +144,7 @@ fn a_late_edit_is_preserved_and_brings_nothing_back() {
     two.edit(1, "late");
     two.deliver(1, EVERYTHING);
     assert_eq!(two.sites[0].texts(two.channel), [""; 0]);
+    assert!(two.has_evidence(0, "late"), "the second site may be lost before it hears of the hold");
     two.converge();
     assert!([0, 1].iter().all(|at| two.has_evidence(*at, "old") && two.has_evidence(*at, "late")));
 }
@@ -168,6 +172,7 @@ fn a_floor_that_overtakes_a_hold_waits_for_it() {
     }
     assert_eq!(holds::all(&two.sites[1].node.view).unwrap(), []);
     two.sites[1].job(jobs::purge);
+    assert!(two.has_evidence(1, "held"), "the first site may be lost before it sends its evidence");
     two.converge();
     assert!(two.sites[1].messages(two.channel).is_empty() && two.has_evidence(1, "held"));
 }

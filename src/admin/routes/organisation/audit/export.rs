@@ -259,7 +259,7 @@ impl Reading {
         let rows = self.filter.read(view, self.before, limits::AUDIT_EXPORT_ROWS)?;
         for &(index, ref row) in &rows {
             self.before = index;
-            if !self.filter.matches(row) {
+            if !self.filter.selects(view, row)? {
                 continue;
             }
             if self.form.format == Format::Json {

@@ -1,0 +1,93 @@
+//! Applies what a target's retention list has and this server has lost, before the list is replaced.
+
+use holdfast_core::command::{Actor, Command, Envelope};
+use holdfast_core::keys::Key;
+use holdfast_core::retention::commands::Action;
+use holdfast_core::retention::{self, manifest::Manifest};
+use holdfast_core::rows::Reference;
+use holdfast_core::view::ViewExt as _;
+
+use super::BackupService;
+use crate::BackupError;
+use crate::crypt::read_identities;
+use crate::repository::Place;
+use crate::retention_list::{Origin, RetentionList, newest_first};
+
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+/// How the newest list of a target relates to the state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Standing {
+    /// It has nothing more, so it can be replaced.
+    Covered,
+    /// What the state lacked has just been applied, so this node's own list is about to change.
+    Applied,
+    /// It may have more, and this node cannot read or apply it.
+    Unapplied,
+}
+
+impl BackupService {
+    /// `was_unapplied` is the outcome of the last comparison. An admin ends that by confirming the holds and policies.
+    pub(super) fn compare_list(
+        &self,
+        (place, folder): (&dyn Place, &str),
+        fingerprint: &str,
+        was_unapplied: bool,
+    ) -> Result<Standing> {
+        let (options, node) = (&self.0.options, &self.0.options.node);
+        let mut lists = newest_first(place, folder, &options.cluster)?;
+        let (path, origin) = loop {
+            let Some(path) = lists.next() else { return Ok(Standing::Covered) };
+            match RetentionList::origin_of(place, &path, fingerprint) {
+                Ok(origin) => break (path, origin),
+                Err(error @ BackupError::Target(_)) => return Err(error.into()),
+                // The list before a damaged one may still have something.
+                Err(_) => {}
+            }
+        };
+        let (view, leads) = (node.projection(), node.leads());
+        let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
+        // A restore has applied the lists from before it, and a node that follows may only be behind.
+        if origin.restore < restore || !leads && origin.epoch >= view.applied().epoch {
+            return Ok(Standing::Covered);
+        }
+        let is_other_history = origin.restore > restore || self.lacks_position(&origin);
+        let keys = options.drill_key.as_deref().and_then(|path| read_identities(path).ok()).unwrap_or_default();
+        let lost = match RetentionList::fetch(place, &path, fingerprint, &keys) {
+            Ok(list) => list.lost_in(view, is_other_history)?,
+            Err(error @ BackupError::Target(_)) => return Err(error.into()),
+            Err(_) if !is_other_history => Manifest::default(),
+            Err(_) => {
+                if leads && !was_unapplied {
+                    self.propose_blocking(Action::Reinstate(Manifest::default()).into())?;
+                }
+                let is_paused = retention::state(view)?.is_some_and(|state| state.restored);
+                return Ok(if is_paused { Standing::Unapplied } else { Standing::Covered });
+            }
+        };
+        if lost.is_empty() || !leads {
+            return Ok(if lost.is_empty() { Standing::Covered } else { Standing::Unapplied });
+        }
+        tracing::warn!(
+            entries = lost.entries.len(),
+            "applying the holds, erasures and periods that a backup target lists and this server had lost"
+        );
+        let has_level = holdfast_core::machine::has_fifth_rules(view)?;
+        let lost = Manifest { import_links: if has_level { lost.import_links } else { Vec::new() }, ..lost };
+        lost.into_commands().into_iter().try_for_each(|command| self.propose_blocking(command))?;
+        Ok(Standing::Applied)
+    }
+
+    /// Whether a list was read at a position that this log does not have.
+    fn lacks_position(&self, origin: &Origin) -> bool {
+        let node = &self.0.options.node;
+        origin.index > node.applied_index()
+            || node.log().lineage().epoch_at(origin.index).is_some_and(|epoch| epoch != origin.epoch)
+    }
+
+    fn propose_blocking(&self, command: Command) -> Result<()> {
+        let envelope = Envelope { actor: Some(Actor::system()), command: Some(command) };
+        let answer = tokio::runtime::Handle::current().block_on(self.0.options.node.propose(&envelope));
+        Ok(answer.map_err(|error| format!("{error:?}"))?.outcome.map(drop).map_err(|refusal| format!("{refusal:?}"))?)
+    }
+}

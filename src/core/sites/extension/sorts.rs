@@ -1,0 +1,216 @@
+//! The tables of the sorts of data that have no kind of cell of their own.
+
+use bytes::Bytes;
+
+use crate::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel};
+use crate::chat::{Ruled, files};
+use crate::erasure::{self, progress::FormerIdentity};
+use crate::ids::{ChannelId, UserId};
+use crate::keys::Key;
+use crate::retention::coverage::Coverage;
+use crate::retention::row::{Lineage, Preserved};
+use crate::retention::{self, lineage, preserve, scan};
+use crate::rows::{File, Reference, TypedRow, Value};
+use crate::sites::ledger::Ledger;
+use crate::sites::name::{Kind, Lane, Name, ORGANISATION};
+use crate::sites::values::{decode, encode};
+use crate::sites::{Read, audit_copies, groups, preferences, presses, votes};
+use crate::view::{View, ViewExt};
+
+/// A sort of extension. Merging must only add, so that relaying ends.
+pub(in crate::sites) struct Sort {
+    pub(super) text: &'static str,
+    pub(in crate::sites) lane: Lane,
+    pub(super) is_for_branches: bool,
+    /// The row in a slot of a scope; `None` if that scope has no rows of this sort.
+    pub(in crate::sites) key: fn(u64, u64) -> Option<Key>,
+    /// The ID in the cell's name and its value, given the slot and the row.
+    pub(super) pack: fn(u64, &Value) -> Option<(u64, Bytes)>,
+    /// Returns the slot of the row if that has changed.
+    pub(super) merge: fn(&mut Ledger<'_, '_>, &Name, &[u8]) -> Ruled<Option<u64>>,
+}
+
+const EVIDENCE: Sort = Sort {
+    text: "evidence",
+    lane: Lane::Chat,
+    is_for_branches: false,
+    key: |scope, slot| Some(Key::Preserved(ChannelId(scope), slot)),
+    pack: |_, row| if let Value::Preserved(row) = row { Some((row.message, encode(&**row))) } else { None },
+    merge: merge_evidence,
+};
+
+/// Journal items and cursors number these from 1, so a new sort goes at the end.
+pub(in crate::sites) const SORTS: [Sort; 7] = [
+    Sort {
+        text: "lineage",
+        lane: Lane::Control,
+        is_for_branches: true,
+        key: |scope, slot| (slot == 0).then_some(Key::Lineage(ChannelId(scope))),
+        pack: whole,
+        merge: merge_lineage,
+    },
+    Sort {
+        text: "former_member",
+        lane: Lane::Control,
+        is_for_branches: true,
+        key: |scope, user| Some(Key::HeldMember(ChannelId(scope), UserId(user))),
+        pack: whole,
+        merge: |ledger, name, value| {
+            merge_row::<Reference>(ledger, Key::HeldMember(ChannelId(name.scope), UserId(name.id)), value, |_, _| false)
+        },
+    },
+    EVIDENCE,
+    Sort {
+        text: "former_name",
+        lane: Lane::Chat,
+        is_for_branches: false,
+        key: |scope, user| (scope == ORGANISATION).then_some(Key::ErasureProgress(UserId(user))),
+        pack: |user, row| {
+            if let Value::ErasureProgress(row) = row { Some((user, encode(row.identity.as_ref()?))) } else { None }
+        },
+        merge: merge_identity,
+    },
+    Sort {
+        text: "import_source",
+        lane: Lane::Control,
+        is_for_branches: false,
+        key: |scope, key| (scope == ORGANISATION).then_some(Key::ImportSource(key)),
+        pack: whole,
+        merge: |ledger, name, value| {
+            merge_row::<ImportSource>(ledger, Key::ImportSource(name.id), value, |old, new| {
+                (new.newest_ms, new.is_complete) > (old.newest_ms, old.is_complete)
+            })
+        },
+    },
+    Sort {
+        text: "imported_account",
+        lane: Lane::Control,
+        is_for_branches: false,
+        key: |scope, key| (scope == ORGANISATION).then_some(Key::ImportedAccount(key)),
+        pack: whole,
+        merge: |ledger, name, value| {
+            merge_row::<ImportedAccount>(ledger, Key::ImportedAccount(name.id), value, |old, new| {
+                old.user == new.user && old.is_placeholder && !new.is_placeholder
+            })
+        },
+    },
+    Sort {
+        text: "imported_channel",
+        lane: Lane::Control,
+        is_for_branches: false,
+        key: |scope, key| (scope == ORGANISATION).then_some(Key::ImportedChannel(key)),
+        pack: whole,
+        merge: |ledger, name, value| {
+            merge_row::<ImportedChannel>(ledger, Key::ImportedChannel(name.id), value, |_, _| false)
+        },
+    },
+];
+
+/// The number and sort of a row, with its scope and slot.
+pub(super) fn locate(key: Key) -> Option<(u32, &'static Sort, u64, u64)> {
+    let (scope, slot) = match key {
+        Key::Lineage(channel) => (channel.0, 0),
+        Key::HeldMember(channel, UserId(slot)) | Key::Preserved(channel, slot) => (channel.0, slot),
+        Key::ErasureProgress(UserId(slot))
+        | Key::ImportSource(slot)
+        | Key::ImportedAccount(slot)
+        | Key::ImportedChannel(slot) => (ORGANISATION, slot),
+        _ => return None,
+    };
+    let (number, sort) = (1..).zip(&SORTS).find(|(_, sort)| (sort.key)(scope, slot) == Some(key))?;
+    Some((number, sort, scope, slot))
+}
+
+type Show = fn(&mut Ledger<'_, '_>, &Name) -> Ruled<()>;
+
+/// The sorts from before extensions, which travel in the kinds of version 0.2: how to tell their cells, and how to set their rows.
+const OLDER_SORTS: [(fn(&Name) -> bool, Show); 6] = [
+    (|name| crate::sites::retention::key_of(name).is_some(), crate::sites::retention::show),
+    (|name| name.scope == audit_copies::SCOPE, |ledger, name| Ok(audit_copies::show(ledger, name)?)),
+    (votes::is_named, votes::show),
+    (|name| presses::key_of(name).is_some(), presses::show),
+    (preferences::is_named, preferences::show),
+    (|name| groups::key_of(name).is_some(), groups::show),
+];
+
+pub(in crate::sites) fn show_of_older_sort(name: &Name) -> Option<Show> {
+    OLDER_SORTS.iter().find(|(is_named, _)| name.kind() != Kind::Extension && is_named(name)).map(|(_, show)| *show)
+}
+
+/// The stored form of a row, which begins with its version.
+fn whole(slot: u64, row: &Value) -> Option<(u64, Bytes)> {
+    Some((slot, row.encode().into()))
+}
+
+/// Takes a row if this site has none, or if it `replaces` the one here.
+fn merge_row<R: TypedRow>(
+    ledger: &mut Ledger<'_, '_>,
+    key: Key,
+    value: &[u8],
+    replaces: fn(&R, &R) -> bool,
+) -> Ruled<Option<u64>> {
+    let Ok(value) = Value::decode(&key, value) else { return Ok(None) };
+    let (old, new) = (ledger.view().row::<R>(key)?, R::from_value(value.clone()));
+    if old.zip(new).is_some_and(|(old, new)| !replaces(&old, &new)) {
+        return Ok(None);
+    }
+    ledger.set(key, Some(value))?;
+    Ok(Some(key.rank() as u64))
+}
+
+fn merge_lineage(ledger: &mut Ledger<'_, '_>, name: &Name, value: &[u8]) -> Ruled<Option<u64>> {
+    let channel = ChannelId(name.scope);
+    let Ok(Value::Lineage(new)) = Value::decode(&Key::Lineage(channel), value) else { return Ok(None) };
+    let joined: Lineage = lineage::of(ledger.view(), channel)?.join(&new);
+    Ok(ledger.set(Key::Lineage(channel), Some(joined))?.then_some(0))
+}
+
+/// Evidence that nothing covers here is not taken, because it may have been discarded and scrubbed already.
+fn merge_evidence(ledger: &mut Ledger<'_, '_>, name: &Name, value: &[u8]) -> Ruled<Option<u64>> {
+    let (channel, source) = (ChannelId(name.scope), (ledger.source, ledger.source_row));
+    let Some(row) = decode::<Preserved>(value) else { return Ok(None) };
+    if retention::state(ledger.view())?.is_none()
+        || !Coverage::recent(ledger.view(), channel, ledger.ctx.now_ms)?.covers(&row)
+    {
+        return Ok(None);
+    }
+    let name = evidence_name(channel, row.message);
+    preserve::insert(ledger.ctx, channel, row, &mut |ctx, file| {
+        crate::sites::files::expect_from(ctx, source, &name, file)?;
+        files::refer(ctx, file)
+    })
+}
+
+/// The names of an erased person are taken on the same terms, and each site drops them by itself.
+fn merge_identity(ledger: &mut Ledger<'_, '_>, name: &Name, value: &[u8]) -> Ruled<Option<u64>> {
+    let (view, user) = (ledger.view(), UserId(name.id));
+    let (Some(new), mut progress) = (decode::<FormerIdentity>(value), erasure::progress_of(view, user)?) else {
+        return Ok(None);
+    };
+    if !erasure::evidence::retained(view, user, &new.channels, ledger.ctx.now_ms)?.is_any() {
+        return Ok(None);
+    }
+    progress.identity.get_or_insert(FormerIdentity { channels: Vec::new(), ..new.clone() });
+    for channel in new.channels {
+        progress.add_channel(channel);
+    }
+    Ok(ledger.set(Key::ErasureProgress(user), Some(progress))?.then_some(user.0))
+}
+
+pub(in crate::sites) fn is_evidence(name: &Name) -> bool {
+    name.kind() == Kind::Extension && name.text == EVIDENCE.text
+}
+
+/// The name of all evidence of a message.
+pub(in crate::sites) fn evidence_name(channel: ChannelId, message: u64) -> Name {
+    EVIDENCE.name(channel.0, message)
+}
+
+/// The files that the evidence of this name refers to.
+pub(in crate::sites) fn evidence_files(view: &dyn View, name: &Name) -> Read<Vec<File>> {
+    let mut files = Vec::new();
+    for found in scan::rows::<Preserved>(view, Preserved::usual_keys(ChannelId(name.scope), name.id)) {
+        files.extend(found?.1.files.iter().cloned());
+    }
+    Ok(files)
+}
