@@ -63,7 +63,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The latest approval requests of this site. With duties separated, only those that concern the caller's duty. */
+        /** The latest approval requests of this site, except those about the caller. With duties separated, only those that concern the caller's duty. */
         get: operations["list_admin_approvals"];
         put?: never;
         /** Asks for a second admin's approval, which must come within 72 hours. */
@@ -1235,7 +1235,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The legal holds, including released ones. */
+        /** The legal holds, including released ones, except those that name the caller. */
         get: operations["list_admin_holds"];
         put?: never;
         /** Places a legal hold. From now on, every covered version of a message is preserved. */
@@ -1274,6 +1274,23 @@ export interface paths {
         put?: never;
         /** Asks for the release of a hold. What only it covers is discarded seven days after the approval. */
         post: operations["release_hold"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/holds/{hold_id}/release-preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Counts the preserved evidence that only this hold covers, and that its release would discard. */
+        get: operations["get_admin_hold_release_preview"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1852,6 +1869,23 @@ export interface paths {
         get: operations["get_admin_retention"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/admin/retention/acknowledgement": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ends the alarm `expired_early`. The messages stay preserved until the end of their period. */
+        post: operations["create_admin_retention_acknowledgement"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4810,7 +4844,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Reports that one decides about, answers to one's own, and channels that one is kept out of. */
+        /** Reports and approval requests that one decides about, answers to one's own, and channels that one is kept out of. */
         get: operations["get_moderation"];
         put?: never;
         post?: never;
@@ -5979,6 +6013,20 @@ export interface components {
             /** @description The person is a guest in the archive, but the account can read all public channels. */
             was_guest: boolean;
         };
+        /** @description The creation of an account. */
+        AccountOrigin: {
+            /**
+             * Format: int64
+             * @description When, in Unix milliseconds.
+             */
+            created_ms: number;
+            /** @description The ID of the admin who created it. */
+            creator_id: string | null;
+            /** @description That admin's username. */
+            creator_username: string | null;
+            /** @description How it was created. */
+            through: components["schemas"]["CreatedThrough"];
+        };
         /** @description Changes of a bot's message; what is absent stays. */
         ActionsUpdate: {
             actions?: null | components["schemas"]["MessageActions"];
@@ -6317,6 +6365,7 @@ export interface components {
              * @description When it was decided.
              */
             decided_ms: number | null;
+            decider_account: null | components["schemas"]["AccountOrigin"];
             /** @description Who approved or rejected it. */
             decider_id: string | null;
             /** @description That user's display name. */
@@ -6356,7 +6405,7 @@ export interface components {
         };
         /** @description The latest requests. */
         ApprovalList: {
-            /** @description Newest first; at most 200. */
+            /** @description Newest first: the latest 200, and any older open ones. */
             items: components["schemas"]["Approval"][];
         };
         /**
@@ -8256,6 +8305,11 @@ export interface components {
             seq: number;
         };
         /**
+         * @description How an account was created.
+         * @enum {string}
+         */
+        CreatedThrough: "admin" | "operator" | "setup" | "invitation" | "directory" | "unknown";
+        /**
          * @description What to do about a conflict.
          * @enum {string}
          */
@@ -8597,6 +8651,29 @@ export interface components {
             /** @description What was found and what to do, in English. */
             detail: string;
         };
+        /** @description The preserved evidence at this site that a change would discard. It has left the chat, so there is no other copy. */
+        DiscardPreview: {
+            /**
+             * Format: int64
+             * @description The size of those.
+             */
+            bytes: number;
+            /**
+             * Format: int64
+             * @description The conversations that they are from.
+             */
+            conversations: number;
+            /**
+             * Format: int64
+             * @description Their files.
+             */
+            files: number;
+            /**
+             * Format: int64
+             * @description Versions of messages, and other records such as votes and joins.
+             */
+            records: number;
+        };
         /** @description A request for an e-discovery export. Without people and channels, it covers all conversations. */
         DiscoveryCreate: {
             /** @description Conversations by ID, or public channels by name. */
@@ -8863,6 +8940,18 @@ export interface components {
              */
             written_ms: number;
         };
+        /** @description Messages of a conversation that another site, node or clock expired early. They are kept as evidence. */
+        EarlyExpiry: {
+            /** @description The conversation. */
+            channel_id: string;
+            /** @description Its name; empty unless it is a public channel. */
+            name: string;
+            /**
+             * Format: int64
+             * @description The number of preserved records.
+             */
+            records: number;
+        };
         /** @description The sign-in of an embedded page. */
         EmbedSignIn: {
             /** @description In a frame: the origin of the page around it. */
@@ -8894,6 +8983,8 @@ export interface components {
              * @description When it was done.
              */
             finished_ms: number | null;
+            /** @description The former display name and username, while evidence is kept. A hold or an e-discovery request can name the person by either username. */
+            former_name: string | null;
             /** @description What stays. The list is complete once it is done. */
             remains: components["schemas"]["ErasureRemainder"][];
             /** @description How far it is. */
@@ -12566,6 +12657,8 @@ export interface components {
         ModelTestStepName: "models" | "english" | "chinese" | "context" | "embeddings";
         /** @description What keeps conversations decent, as far as it waits for whoever asks. */
         Moderation: {
+            /** @description The IDs of the pending approval requests that one is asked to decide, newest first. */
+            approvals: string[];
             /** @description What one has reported, until one has seen the answer. */
             reports: components["schemas"]["OwnReport"][];
             /** @description From where one is kept out, until one is back. */
@@ -14374,6 +14467,8 @@ export interface components {
              * @description Messages and replies, without deleted ones.
              */
             messages: number;
+            /** @description The preserved evidence that would be discarded. */
+            preserved: components["schemas"]["DiscardPreview"];
             /** @description Whether it shortens a period, and so needs an approval. */
             shorter: boolean;
         };
@@ -14991,7 +15086,7 @@ export interface components {
          * @description What an erasure can leave.
          * @enum {string}
          */
-        RemainderKind: "messages" | "legal_hold" | "preserved" | "typed_names" | "answers" | "audit_log" | "change_feed" | "disks_and_backups" | "other_sites" | "external";
+        RemainderKind: "messages" | "legal_hold" | "preserved" | "typed_names" | "answers" | "audit_log" | "change_feed" | "disks_and_backups" | "other_sites" | "external" | "memberships";
         /** @description Replies by all members were turned on or off in an announcement channel. */
         RepliesUpdatedEvent: {
             /** @description Whether all members may reply now. */
@@ -15591,6 +15686,8 @@ export interface components {
         };
         /** @description The policies, and the state of expiry at this site. Times are Unix milliseconds. */
         RetentionStatus: {
+            /** @description The conversations with messages that expired before the end of their period, unless that has been acknowledged. */
+            expired_early: components["schemas"]["EarlyExpiry"][];
             /**
              * Format: int64
              * @description The start of the last complete run; null while a requested one is due.
@@ -15617,6 +15714,8 @@ export interface components {
             running: boolean;
             /** @description Whether the organisation has only one admin, who can approve alone. */
             sole_admin: boolean;
+            /** @description The sites that have not confirmed the current policies. Until they have them, they go on with the earlier ones. */
+            unconfirmed_sites: string[];
             /**
              * Format: int64
              * @description Its last plausible reading.
@@ -16276,7 +16375,8 @@ export interface components {
         SiteDrillReport: {
             /**
              * @description `sync`, `people`, `channels` and `links`. If the target has answered, also `files`, `certificates`, `directory`, `alarms`, `clock`,
-             *     `email`, and one for each other local function that this site uses.
+             *     `email`, and one for each other local function that this site uses. `evidence` if there is a hold or preserved evidence, and `import`
+             *     while one is unfinished.
              */
             checks: components["schemas"]["CheckOutcome"][];
             /**
@@ -20135,6 +20235,33 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    get_admin_hold_release_preview: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path: {
+                hold_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiscardPreview"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_history_import: {
         parameters: {
             query?: {
@@ -21326,6 +21453,28 @@ export interface operations {
                 /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
                 node?: number;
             };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RetentionStatus"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    create_admin_retention_acknowledgement: {
+        parameters: {
+            query?: never;
             header?: never;
             path?: never;
             cookie?: never;

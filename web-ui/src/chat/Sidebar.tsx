@@ -66,6 +66,7 @@ export function Sidebar() {
       {narrow ? null : <DirectoryRow />}
       {assistants ? <assistants.SidebarRows /> : null}
       {moderation ? <moderation.NewsRow /> : null}
+      {moderation ? <moderation.ApprovalsRow /> : null}
       {narrow && none ? (
         <div className="ch-welcome">
           <Begin />

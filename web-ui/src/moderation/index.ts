@@ -5,7 +5,7 @@ import { offerErrorTexts } from "../ui/error-text";
 
 export { refresh } from "./held";
 export { Moderation } from "./Moderation";
-export { NewsRow } from "./NewsRow";
+export { ApprovalsRow, NewsRow } from "./NewsRow";
 export { OfChannel } from "./OfChannel";
 export { Report } from "./Report";
 export { Suspend } from "./Suspend";
