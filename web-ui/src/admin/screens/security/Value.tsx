@@ -63,6 +63,7 @@ export function Value({ name, value }: { name: string; value: unknown }) {
   if (PEOPLE.has(name)) return <Person id={text} />;
   if (name.endsWith("channel_id")) return <Channel id={text} />;
   if (name === "scope") return <span>{words(`security.scope.${text}`) ?? text}</span>;
+  if (name === "through" || name === "policy") return <span>{words(`security.value_of.${name}.${text}`) ?? text}</span>;
   if (WORDS.has(name)) {
     const said = words(`role.${text}`) ?? words(`kind.${text}`) ?? words(`language.${text}`);
     return <span>{said ?? words(`security.value.${text}`) ?? text}</span>;

@@ -114,7 +114,7 @@ export const ACTS = {
   history: ["import", "import_finish", "merge", "merge_finish"],
   export: ["start", "finish", "download"],
   approval: ["request", "approve", "approve_alone", "reject", "withdraw", "use", "reopen"],
-  retention: ["update", "resume"],
+  retention: ["update", "resume", "run", "acknowledge"],
   hold: ["place", "extend"],
   scrub: ["start"],
   duty: ["assign", "remove", "separation"],
