@@ -48,7 +48,7 @@ export const PLACES: Record<PageName, Place> = {
   },
   transfer: {
     icon: "download",
-    texts: ["transfer", "compliance"],
+    texts: ["transfer", "compliance", "security"],
     load: async () => {
       const texts = import("../exports").then(({ ready }) => ready());
       return (await Promise.all([import("./screens/transfer/Transfer"), texts]))[0];

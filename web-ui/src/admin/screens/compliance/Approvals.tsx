@@ -15,6 +15,7 @@ import { When } from "../../ui/When";
 import { useWords } from "../../words";
 import * as calls from "./calls";
 import { DialogButton, Form, IN_ROW } from "./forms";
+import { useIsCounting } from "./policy";
 import { approvalTitle, Terms } from "./Terms";
 
 type Props = { approval: calls.Approval };
@@ -113,10 +114,16 @@ function Actions({ approval }: Props) {
 
 function Details({ approval, isDeciding = false }: Props & { isDeciding?: boolean }) {
   const { t } = useTranslation();
+  const words = useWords();
+  const origin = approval.decider_account;
+  const creation = origin?.creator_username
+    ? t("compliance.approval.created_by", { name: origin.creator_username })
+    : origin && (words(`security.value_of.through.${origin.through}`) ?? origin.through);
   const facts = [
     [t("compliance.approval.requester"), approval.requester_name || t("compliance.operator")],
     [t("compliance.approval.reason"), approval.reason],
     [t("compliance.approval.decider"), approval.decider_name],
+    [t("compliance.approval.decider_account"), origin && `${creation} · ${exactly(origin.created_ms)}`],
     [t("compliance.approval.expires"), isOpen(approval) && exactly(approval.expires_ms)],
   ] as const;
   return (
@@ -131,11 +138,12 @@ function Details({ approval, isDeciding = false }: Props & { isDeciding?: boolea
 function ApproveForm({ approval, isAlone }: Props & { isAlone: boolean }) {
   const { t } = useTranslation();
   const [isSure, setSure] = useState(false);
+  const isCounting = useIsCounting();
   return (
     <Form
       danger
       submit={t("compliance.approval.approve")}
-      invalid={isAlone && !isSure}
+      invalid={isCounting || (isAlone && !isSure)}
       onSubmit={() => calls.decideApproval(approval.id, true)}
     >
       <Details approval={approval} isDeciding />

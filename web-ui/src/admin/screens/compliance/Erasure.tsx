@@ -21,7 +21,15 @@ export function Erasure() {
   const query = useRead([calls.KEY, "erasures"], calls.listErasures, { everyMs: LIVE_MS });
   const title = t("compliance.erasure.title");
   const columns: Column<Erased>[] = [
-    { name: t("compliance.account"), cell: ({ username }) => <strong>{username}</strong> },
+    {
+      name: t("compliance.account"),
+      cell: ({ username, former_name }) => (
+        <div className="co-lines">
+          <strong>{username}</strong>
+          {former_name ? <span>{t("compliance.erasure.former", { name: former_name })}</span> : null}
+        </div>
+      ),
+    },
     { name: t("console.time"), cell: ({ erased_ms }) => exactly(erased_ms) },
     {
       name: t("compliance.status"),
@@ -84,7 +92,16 @@ function Remains({ erased }: { erased: Erased }) {
     },
   ];
   return (
-    <Table label={label} columns={columns} rows={erased.remains} keyOf={({ kind }) => kind} empty={t("console.none")} />
+    <>
+      {erased.former_name ? <span>{t("compliance.erasure.former_hint", { name: erased.former_name })}</span> : null}
+      <Table
+        label={label}
+        columns={columns}
+        rows={erased.remains}
+        keyOf={({ kind }) => kind}
+        empty={t("console.none")}
+      />
+    </>
   );
 }
 

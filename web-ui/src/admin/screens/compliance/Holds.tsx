@@ -11,6 +11,7 @@ import { Approvals } from "./Approvals";
 import * as calls from "./calls";
 import { DialogButton, Form, IN_ROW, Unloaded } from "./forms";
 import { nameOf } from "./Picker";
+import { ReleasePreview, useIsCounting } from "./policy";
 import { EMPTY_SCOPE, ScopeFacts, ScopeFields, scopeRequest } from "./Scope";
 
 const NAME_CHARS_MAX = 100;
@@ -80,14 +81,7 @@ function HoldCard({ hold }: { hold: calls.Hold }) {
             <ExtendForm hold={hold} />
           </DialogButton>
           <DialogButton {...IN_ROW} label={t("compliance.holds.release")}>
-            <Form
-              submit={t("compliance.request")}
-              reason="required"
-              onSubmit={(reason) => calls.releaseHold(hold.id, reason)}
-            >
-              <strong>{nameOf(hold)}</strong>
-              <span>{t("compliance.approval.effect.hold_release")}</span>
-            </Form>
+            <ReleaseForm hold={hold} />
           </DialogButton>
         </div>
       )}
@@ -135,6 +129,23 @@ function ExtendForm({ hold }: { hold: calls.Hold }) {
           onChange={(event) => setUnlimited(event.currentTarget.checked)}
         />
       ) : null}
+    </Form>
+  );
+}
+
+function ReleaseForm({ hold }: { hold: calls.Hold }) {
+  const { t } = useTranslation();
+  const isCounting = useIsCounting();
+  return (
+    <Form
+      submit={t("compliance.request")}
+      reason="required"
+      invalid={isCounting}
+      onSubmit={(reason) => calls.releaseHold(hold.id, reason)}
+    >
+      <strong>{nameOf(hold)}</strong>
+      <span>{t("compliance.approval.effect.hold_release")}</span>
+      <ReleasePreview holdId={hold.id} />
     </Form>
   );
 }

@@ -1,31 +1,29 @@
 // Changes a retention policy, or adds an override. It can be submitted only with the preview of what is typed.
 import { Checkbox, NativeSelect, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
-import { useState } from "react";
+import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "./calls";
-import { Form } from "./forms";
+import { Form, Unloaded } from "./forms";
 import { Picker } from "./Picker";
-import { Preview, usePreview } from "./policy";
+import { mergePeriods, type TypedPeriods } from "./periods";
+import { Preview, usePolicy, usePreview } from "./policy";
 
 const PREVIEW_PAUSE_MS = 400;
 const KINDS = ["channel", "app", "desk"] as const;
 
-/** NaN unless it is a whole number. A number field would drop other characters, and take "7y" for 7 days. */
-function parseDays(text: string): number {
-  const digits = text.normalize("NFKC").trim();
-  return /^\d{0,9}$/.test(digits) ? Number(digits) : Number.NaN;
-}
-
 export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isSoleAdmin: boolean }) {
   const { t } = useTranslation();
   const [chosen, setChosen] = useState<calls.Subject[]>([]);
-  const [typed, setTyped] = useState(policy?.periods ?? { delete_after_days: 0, preserve_days: 0 });
+  const [typed, setTyped] = useState<TypedPeriods>({});
   const [inherits, setInherits] = useState(false);
   const target = policy?.target ?? chosen[0]?.id;
-  const periods = inherits ? null : typed;
+  const inherited = usePolicy(policy ? undefined : target);
+  const current = (policy ?? inherited.data)?.periods;
+  const merged = useMemo(() => current && mergePeriods(current, typed), [current, typed]);
+  const periods = inherits ? null : (merged ?? null);
   const [settled] = useDebouncedValue(periods, PREVIEW_PAUSE_MS);
-  const isValid = !Object.values(periods ?? {}).some(Number.isNaN);
+  const isValid = merged !== undefined && !Object.values(periods ?? {}).some(Number.isNaN);
   const preview = usePreview(isValid && settled === periods ? target : undefined, periods);
   const isShorter = preview.data?.shorter;
   const daysField = (name: keyof calls.Periods) => (
@@ -33,12 +31,16 @@ export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isS
       label={t(`compliance.retention.${name}`)}
       description={t(`compliance.retention.${target === "zones" ? "zones" : name}_hint`)}
       inputMode="numeric"
-      error={Number.isNaN(typed[name]) ? t("compliance.retention.not_days") : undefined}
-      disabled={inherits}
-      defaultValue={policy?.periods?.[name] ?? 0}
-      onChange={(event) => setTyped({ ...typed, [name]: parseDays(event.currentTarget.value) })}
+      error={Number.isNaN(merged?.[name]) ? t("compliance.retention.not_days") : undefined}
+      disabled={inherits || !current}
+      value={typed[name] ?? current?.[name] ?? ""}
+      onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })}
     />
   );
+  const choose = (subjects: calls.Subject[]) => {
+    setChosen(subjects);
+    setTyped({});
+  };
   return (
     <Form
       submit={t(isShorter ? "compliance.request" : "common.save")}
@@ -46,7 +48,9 @@ export function PolicyForm({ policy, isSoleAdmin }: { policy?: calls.Policy; isS
       invalid={!isValid || !preview.data}
       onSubmit={(reason) => calls.setRetention(target ?? "", periods, reason)}
     >
-      {policy ? null : <TargetFields value={chosen} onChange={setChosen} />}
+      {policy ? null : <TargetFields value={chosen} onChange={choose} />}
+      {policy ? null : <small className="hf-dim">{t("compliance.retention.starts_inherited")}</small>}
+      {target && !current ? <Unloaded query={inherited} /> : null}
       {daysField("delete_after_days")}
       {target === "zones" ? null : daysField("preserve_days")}
       {policy && policy.kind !== target ? (

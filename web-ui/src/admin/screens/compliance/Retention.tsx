@@ -1,5 +1,6 @@
 // The retention policies, and the state of the job that expires messages.
 import { Button } from "@mantine/core";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { number } from "../../../i18n/format";
 import { ErrorNote } from "../../../ui/feedback";
@@ -17,11 +18,15 @@ import { periodsText, policyName } from "./policy";
 
 type Status = calls.Schemas["RetentionStatus"];
 
+/** A wrong clock affects every conversation, so they are listed this many at a time. */
+const EARLY_PAGE = 10;
+
 export function Retention() {
   const query = useRead([calls.KEY, "retention"], calls.getRetention, { everyMs: LIVE_MS });
   if (!query.data) return <Unloaded query={query} />;
   return (
     <>
+      <EarlyExpiry items={query.data.expired_early} />
       <Warnings status={query.data} />
       <Approvals subject="retention" onlyOpen />
       <Policies status={query.data} />
@@ -30,7 +35,45 @@ export function Retention() {
   );
 }
 
-function Warnings({ status: { paused, now_ms, verified_ms, outdated_sites } }: { status: Status }) {
+function EarlyExpiry({ items }: { items: Status["expired_early"] }) {
+  const { t } = useTranslation();
+  const { canChange } = useAccess();
+  const [shown, setShown] = useState(EARLY_PAGE);
+  if (items.length === 0) return null;
+  const acknowledge = t("compliance.retention.early.acknowledge");
+  return (
+    <div className="hf-note co-lines" data-tone="danger">
+      <strong role="status">{t("compliance.retention.early.title")}</strong>
+      <span>{t("compliance.retention.early.text")}</span>
+      <ul className="co-list">
+        {items.slice(0, shown).map(({ channel_id, name, records }) => (
+          <li key={channel_id}>
+            {t("compliance.retention.early.records", {
+              name: name ? `#${name}` : t("compliance.retention.early.private", { id: channel_id }),
+              count: records,
+              number: number(records),
+            })}
+          </li>
+        ))}
+      </ul>
+      {items.length > shown ? (
+        <Button {...IN_ROW} onClick={() => setShown(shown + EARLY_PAGE)}>
+          {t("common.more")}
+        </Button>
+      ) : null}
+      {canChange ? (
+        <DialogButton {...IN_ROW} label={acknowledge}>
+          <Form submit={acknowledge} onSubmit={calls.acknowledgeEarlyExpiry}>
+            <span>{t("compliance.retention.early.acknowledge_hint")}</span>
+          </Form>
+        </DialogButton>
+      ) : null}
+    </div>
+  );
+}
+
+function Warnings({ status }: { status: Status }) {
+  const { paused, now_ms, verified_ms, outdated_sites, unconfirmed_sites } = status;
   const { t } = useTranslation();
   const { canChange } = useAccess();
   const resume = t("compliance.retention.resume");
@@ -57,6 +100,11 @@ function Warnings({ status: { paused, now_ms, verified_ms, outdated_sites } }: {
       {outdated_sites.length > 0 ? (
         <div className="hf-note" data-tone="warn">
           {t("compliance.retention.outdated", { names: outdated_sites.join(t("common.list_separator")) })}
+        </div>
+      ) : null}
+      {unconfirmed_sites.length > 0 ? (
+        <div className="hf-note" data-tone="warn">
+          {t("compliance.retention.unconfirmed", { names: unconfirmed_sites.join(t("common.list_separator")) })}
         </div>
       ) : null}
     </>

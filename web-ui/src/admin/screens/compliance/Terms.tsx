@@ -5,7 +5,7 @@ import { useRead } from "../../reading";
 import { Facts } from "../../ui/Page";
 import { usePerson } from "../security/names";
 import * as calls from "./calls";
-import { Preview, periodsText, policyName, usePreview } from "./policy";
+import { Preview, periodsText, policyName, ReleasePreview, usePreview } from "./policy";
 import { ScopeFacts } from "./Scope";
 
 export function approvalTitle(t: TFunction, { subject, terms }: calls.Approval): string {
@@ -28,6 +28,7 @@ export function Terms({ approval, isDeciding }: { approval: calls.Approval; isDe
       {retention ? <Facts items={[[t("compliance.retention.new_rule"), periodsText(t, retention.periods)]]} /> : null}
       {retention && isDeciding ? <Preview query={preview} target={retention.target} /> : null}
       {hold && isDeciding ? <ScopeFacts {...hold} people={hold.users} /> : null}
+      {hold_release && isDeciding ? <ReleasePreview holdId={hold_release.id} /> : null}
       {discovery ? (
         <>
           <ScopeFacts {...discovery} />

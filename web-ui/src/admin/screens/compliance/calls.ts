@@ -10,6 +10,7 @@ export type Approval = Schemas["Approval"];
 export type Periods = Schemas["RetentionPeriods"];
 export type Policy = Schemas["RetentionPolicy"];
 export type Hold = Schemas["LegalHold"];
+export type Discarded = Schemas["DiscardPreview"];
 export type Subject = Schemas["HoldSubject"];
 
 const ADMIN = "/api/v1/admin";
@@ -35,11 +36,14 @@ export const previewRetention = (target: string, periods: Periods | null) =>
 export const setRetention = (target: string, periods: Periods | null, reason = "") =>
   unwrap(http.PUT(POLICY, { ...at({ target }), body: { periods, reason } }));
 export const runRetention = (confirm: boolean) => unwrap(http.POST(`${ADMIN}/retention/run`, { body: { confirm } }));
+export const acknowledgeEarlyExpiry = () => unwrap(http.POST(`${ADMIN}/retention/acknowledgement`));
 
 export const listHolds = () => unwrap(http.GET(`${ADMIN}/holds`));
 export const placeHold = (body: Schemas["HoldCreate"]) => unwrap(http.POST(`${ADMIN}/holds`, { body }));
 export const extendHold = (hold_id: string, body: Schemas["HoldExtension"]) =>
   unwrap(http.POST(`${ADMIN}/holds/{hold_id}/extension`, { ...at({ hold_id }), body }));
+export const previewRelease = (hold_id: string) =>
+  unwrap(http.GET(`${ADMIN}/holds/{hold_id}/release-preview`, at({ hold_id })));
 export const releaseHold = (hold_id: string, reason: string) =>
   unwrap(http.POST(`${ADMIN}/holds/{hold_id}/release`, { ...at({ hold_id }), body: { reason } }));
 

@@ -1,11 +1,14 @@
-// A retention policy in words, and what a change of it would delete.
-import { useQuery } from "@tanstack/react-query";
+// A retention policy in words, and what a change of it or the release of a hold would destroy.
+import { useIsFetching, useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useTranslation } from "react-i18next";
-import { number } from "../../../i18n/format";
-import { bytes, day } from "../../format";
 import * as calls from "./calls";
 import { Unloaded } from "./forms";
+import { discardText, previewTexts } from "./periods";
+
+const PREVIEW_KEY = "retention-preview";
+/** Read when a dialog opens, and forgotten when it closes. */
+const ONCE = { staleTime: Number.POSITIVE_INFINITY, gcTime: 0 };
 
 export function policyName(
   t: TFunction,
@@ -22,10 +25,19 @@ export function periodsText(t: TFunction, periods: calls.Periods | null | undefi
   return preserve_days ? `${deletion} · ${t("compliance.retention.preserves", { count: preserve_days })}` : deletion;
 }
 
+/** The policy that applies to a target now, which may be inherited. Never that of another target. */
+export const usePolicy = (target: string | undefined) =>
+  useQuery({
+    queryKey: ["retention-policy", target],
+    queryFn: () => calls.getPolicy(target ?? ""),
+    enabled: target !== undefined,
+    ...ONCE,
+  });
+
 /** Never has the figures of another change. Counting is costly, so it is not repeated in the background. */
 export const usePreview = (target: string | undefined, periods: calls.Periods | null) =>
   useQuery({
-    queryKey: ["retention-preview", target, periods],
+    queryKey: [PREVIEW_KEY, target, periods],
     queryFn: async () => {
       const [preview, policy] = await Promise.all([
         calls.previewRetention(target ?? "", periods),
@@ -34,26 +46,37 @@ export const usePreview = (target: string | undefined, periods: calls.Periods | 
       return { ...preview, current: policy.periods };
     },
     enabled: target !== undefined,
-    staleTime: Number.POSITIVE_INFINITY,
-    gcTime: 0,
+    ...ONCE,
   });
 
 export function Preview({ query, target }: { query: ReturnType<typeof usePreview>; target: string }) {
   const { t } = useTranslation();
   if (!query.data) return <Unloaded query={query} />;
-  const { shorter, from_ms, messages, files, conversations, current } = query.data;
-  const figures = {
-    date: day(from_ms),
-    messages: number(messages),
-    files: number(files),
-    conversations: number(conversations),
-    size: bytes(query.data.bytes),
-  };
-  const outcome = !shorter ? "immediate" : target === "zones" ? "preview_zones" : "preview";
   return (
-    <div className="hf-note" data-tone={shorter ? "warn" : undefined} role="status">
-      <div>{t("compliance.retention.current", { rule: periodsText(t, current) })}</div>
-      {t(`compliance.retention.${outcome}`, figures)}
+    <div className="hf-note co-lines" data-tone={query.data.shorter ? "warn" : undefined} role="status">
+      <span>{t("compliance.retention.current", { rule: periodsText(t, query.data.current) })}</span>
+      {previewTexts(t, query.data, target).map((text) => (
+        <span key={text}>{text}</span>
+      ))}
     </div>
   );
 }
+
+/** What the release of a hold would discard. */
+export function ReleasePreview({ holdId }: { holdId: string }) {
+  const { t } = useTranslation();
+  const query = useQuery({
+    queryKey: [PREVIEW_KEY, "release", holdId],
+    queryFn: () => calls.previewRelease(holdId),
+    ...ONCE,
+  });
+  if (!query.data) return <Unloaded query={query} />;
+  return (
+    <div className="hf-note" data-tone={query.data.records > 0 ? "warn" : undefined} role="status">
+      {discardText(t, query.data)}
+    </div>
+  );
+}
+
+/** Whether a preview is still being counted. */
+export const useIsCounting = () => useIsFetching({ queryKey: [PREVIEW_KEY] }) > 0;
