@@ -50,6 +50,8 @@ export const FINDINGS: Record<string, ActName> = {
   node_cloned: "pair",
   backup_last_copy: "stored_backups",
   hold_lost: "holds",
+  retention_list_unapplied: "backups",
+  expired_early: "retention",
   backups_vanished: "stored_backups",
   no_active: "pair",
   not_taken_over: "pair",
@@ -157,6 +159,7 @@ export const FINDINGS: Record<string, ActName> = {
   erasure_late: "erasure",
   outside_zone_late: "retention",
   holds_without_backup: "backups",
+  evidence_not_replicated: "sites",
   scrub_late: "scrub",
   retention_list_failing: "backups",
   owner_signed_in: "duties",
@@ -179,6 +182,7 @@ export const FINDINGS: Record<string, ActName> = {
   write_cut_off: "support",
   site_catching_up: "sites",
   site_restored: "sites",
+  shorter_period_pending: "retention",
 };
 
 /** These lead to the backup target that the finding names. */
@@ -199,7 +203,7 @@ export const UNDER_WAY = new Set([
 export const LISTED = new Set(["policy_differs", "policy_left_behind"]);
 
 /** The names of these findings are English text or codes, so they are left to the page that the finding leads to. */
-const UNNAMED = new Set(["files_missing", "expiry_paused", "outside_zone_late", "duty_vacant"]);
+const UNNAMED = new Set(["files_missing", "expiry_paused", "expired_early", "outside_zone_late", "duty_vacant"]);
 
 /** A title has room for so many names. */
 const NAMES_MAX = 3;

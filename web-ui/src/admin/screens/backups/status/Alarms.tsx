@@ -24,6 +24,7 @@ const WAYS: Record<
   backup_failing: { button: "now", to: { do: "backup" } },
   backup_damaged: { button: "now", to: { do: "backup" } },
   target_unreachable: { button: "target", to: { tab: "targets" } },
+  retention_list_unapplied: { button: "target", to: { tab: "targets" } },
   backup_small: { button: "stored", to: { tab: "stored" } },
   backup_key_missing: { button: "key", to: { tab: "encryption" } },
   backup_schedule_unreadable: { button: "schedule", to: { tab: "schedule" } },
