@@ -14,10 +14,11 @@ import * as calls from "./calls";
 import { Failure } from "./Failure";
 import { Field } from "./fields";
 import { allSites } from "./network";
+import { differingChoices, isMergedChoice, securitySetting } from "./security-conflicts";
 
 const PAGE = 20;
 /** The values of these fields are codes. Other strings are what somebody typed. */
-const CODED = new Set(["role", "member", "password", "factor"]);
+const CODED = new Set(["role", "member", "password", "factor", "duty"]);
 
 export function Conflicts({ network }: { network: calls.Network }) {
   const { t } = useTranslation();
@@ -47,39 +48,43 @@ export function Conflicts({ network }: { network: calls.Network }) {
   );
 }
 
-function ConflictCard({
-  network,
-  conflict: { id, field, about, choices },
-}: {
-  network: calls.Network;
-  conflict: calls.Conflict;
-}) {
+function ConflictCard({ network, conflict }: { network: calls.Network; conflict: calls.Conflict }) {
   const { t } = useTranslation();
   const words = useWords();
   const resolves = useAccess().canChange && !network.site.branch;
   const resolve = useAct(calls.resolve, calls.CHANGES);
   const [rename, setRename] = useState("");
+  const { id } = conflict;
+  const choices = differingChoices(conflict);
+  const setting = securitySetting(conflict);
+  const field = setting ?? conflict.field;
+  const about = setting ? conflict.about.slice(0, -1) : conflict.about;
   const subjects = about.map((name) => (field === "setting" && words(`security.field.${name.split("/")[1]}`)) || name);
   const record = field === "setting" && words(`sites.conflicts.field.${about.at(-1)?.split("/")[0]}`);
   const combined = choices.some(({ in_effect }) => in_effect) ? undefined : t("sites.conflicts.combined");
   return (
     <Card
       title={[record || words(`sites.conflicts.field.${field}`) || field, ...subjects].join(" · ")}
-      note={[t("sites.conflicts.same_name"), t("sites.conflicts.disputed")][choices.length] ?? combined}
+      note={
+        [t("sites.conflicts.same_name"), t("sites.conflicts.disputed")][choices.length] ??
+        (setting ? t("sites.conflicts.stricter") : combined)
+      }
     >
       {choices.length > 0 ? (
         <ul className="si-versions">
           {choices.map((choice, index) => (
-            <li key={`${choice.site} ${choice.at_ms}`}>
+            <li key={isMergedChoice(conflict, index) ? "merged" : `${choice.site} ${choice.at_ms}`}>
               <div className="ad-card-head">
-                <strong>{choice.site}</strong>
+                <strong>{isMergedChoice(conflict, index) ? t("sites.conflicts.merged") : choice.site}</strong>
                 {choice.in_effect ? <State tone="good">{t("sites.conflicts.in_effect")}</State> : null}
               </div>
               <div className="si-value">
                 <Value network={network} field={field} choice={choice} />
               </div>
               <small className="hf-dim">
-                {choice.user ?? t("sites.conflicts.operator")} · {exactly(choice.at_ms)}
+                {isMergedChoice(conflict, index)
+                  ? t("sites.conflicts.merged_hint")
+                  : `${choice.user ?? t("sites.conflicts.operator")} · ${exactly(choice.at_ms)}`}
               </small>
               {resolves ? (
                 <Button
@@ -126,6 +131,10 @@ function Value({
   const text = (part: unknown, key = ""): string => {
     if (part === null || part === "")
       return t(field === "setting" || field === "placement" ? "sites.conflicts.default" : "console.none");
+    if (key === "log_days" && part === 0) return t("sites.conflicts.default");
+    if (field === "separation" || (field === "sign_in" && part === 0))
+      return t(part ? "sites.conflicts.on" : "sites.conflicts.off");
+    if (field === "sign_in" && Array.isArray(part) && part.length === 0) return t("console.no_limit");
     if (typeof part === "boolean") return t(part ? "console.yes" : "console.no");
     if (typeof part === "number" && key.endsWith("_ms")) return exactly(part);
     if (Array.isArray(part))
