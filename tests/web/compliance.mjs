@@ -19,8 +19,9 @@ const { HOLDFAST_PROGRAM: program, HOLDFAST_SCRATCH: folder, HOLDFAST_PORTS = ""
 const [port, pairPort] = HOLDFAST_PORTS.split(" ");
 const PASSWORD = "granite meadow copper 17";
 const DELETED = '=1+1,"合同" <img src=x onerror="document.title=1"><script>document.title=1</script> &amp;';
+const DISCARDS = /Records: [1-9]| [1-9]\d* 条记录/;
 const READ_CSV = "import csv, json, sys; print(json.dumps(list(csv.reader(open(sys.argv[1], encoding='utf-8-sig', newline='')))))";
-const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "console", "compliance", "exports", "security", "threads", "marks"));
+const [en, zh] = ["en", "zh-CN"].map((locale) => texts(locale, "chat", "console", "compliance", "exports", "security", "threads", "marks", "moderation"));
 const olivia = { t: en, locale: "en", channelName: "trading", viewport: { width: 1440, height: 900 } };
 const zhou = { t: zh, locale: "zh-CN", channelName: "交易", viewport: { width: 390, height: 844 } };
 const PAIRS = [[olivia, zhou], [zhou, olivia]];
@@ -241,6 +242,26 @@ for (const [officer, other] of PAIRS) {
   });
 }
 
+step("an override starts from the inherited periods, and its preview counts preserved versions", async () => {
+  await ask(people.olivia.token, "PUT", "/admin/retention/policies/channels", { periods: { delete_after_days: 0, preserve_days: 2555 } });
+  const { id } = (await ask(people.xiaoyu.token, "POST", "/channels", { kind: "public", name: "ledger" })).channel;
+  const { seq, version } = await ask(people.xiaoyu.token, "POST", `/channels/${id}/messages`, { client_id: randomUUID(), body: "only copy" });
+  await call(people.xiaoyu.token, "DELETE", `/channels/${id}/messages/${seq}`, undefined, { "If-Match": `"${version}"` });
+  for (const officer of [olivia, zhou]) {
+    const { retention } = officer.t.compliance;
+    await tab(officer, "retention");
+    const dialog = await openDialog(officer, retention.add);
+    await pick(dialog, retention.kind.channel, "ledger");
+    await sees(dialog, retention.immediate);
+    assert.equal(await dialog.getByLabel(retention.preserve_days).inputValue(), "2555");
+    await dialog.getByLabel(retention.preserve_days).fill("0");
+    await sees(dialog, DISCARDS);
+    assert.doesNotMatch(await dialog.innerText(), /Messages: 0| 0 条消息/);
+    await look(officer, "preserved");
+    await submit(dialog, officer.t.common.cancel);
+  }
+});
+
 step("a hold is extended and released, and an erasure says what remains", async () => {
   const { holds, erasure, scope, account } = en.compliance;
   const hold = olivia.page.getByRole("region", { name: "Inquiry en" });
@@ -248,8 +269,20 @@ step("a hold is extended and released, and an erasure says what remains", async 
   const dialog = await openDialog(olivia, holds.extend, hold);
   await pick(dialog, scope.people, "xiaoyu");
   await submit(dialog, holds.extend);
-  await request(olivia, await openDialog(olivia, holds.release, hold));
-  await approve(zhou, "release", ["Inquiry en", /林晓雨|xiaoyu/]);
+  const chat = await open(people.zhou, "/", zhou);
+  await sees(await openDialog(olivia, holds.release, hold), DISCARDS);
+  await look(olivia, "release");
+  await request(olivia, dialog);
+  const waiting = chat.getByRole("link", { name: zh.moderation.approvals });
+  assert.equal(await waiting.getAttribute("href"), "/admin/compliance?tab=approvals");
+  await screen(chat, "compliance-waiting");
+  await approve(zhou, "release", ["Inquiry en", /林晓雨|xiaoyu/, DISCARDS]);
+  await waiting.waitFor({ state: "hidden" });
+  await chat.context().close();
+  await tab(olivia, "approvals");
+  await sees(await openDialog(olivia, en.console.details, olivia.page.getByRole("row", { name: "Inquiry en" })), en.security.value_of.through.operator);
+  await look(olivia, "decided");
+  await olivia.page.keyboard.press("Escape");
   await tab(olivia, "erasure");
   await openDialog(olivia, erasure.request);
   await pick(dialog, account, "sam");
