@@ -50,6 +50,8 @@ pub enum Case {
     SitesLinked,
     /// The same, with peers that compete for the CPU.
     SitesCompeting,
+    /// The same, with a legal hold on the conversations.
+    SitesHeld,
     /// A single server that records the change feed.
     Feed,
     /// It also pushes the feed to Redis.
@@ -81,6 +83,7 @@ impl fmt::Display for Case {
             Self::SitesCut => "two peers cut off",
             Self::SitesLinked => "two peers linked",
             Self::SitesCompeting => "peers on equal terms",
+            Self::SitesHeld => "equal terms, with a hold",
         })
     }
 }

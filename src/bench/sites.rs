@@ -103,6 +103,11 @@ impl SiteFigures {
             ("sends: peers linked / no sites", ratio(rate(Case::SitesLinked), alone), None),
             ("p99: peers linked / no sites", ratio(p99(Case::SitesLinked), p99(Case::Single)), None),
             ("sends: peers on equal terms / no sites", ratio(rate(Case::SitesCompeting), alone), None),
+            (
+                "sends: with a hold / without",
+                ratio(rate(Case::SitesHeld), rate(Case::SitesCompeting)),
+                Some(AtLeast(0.9)),
+            ),
             ("sends: no sites / baseline", ratio(alone, rate(Case::BaselineSingle)), Some(AtLeast(0.97))),
             ("catching up / sends without sites", ratio(self.catch_up_per_s, alone), None),
             ("first fill / sends without sites", ratio(self.fill_per_s, alone), None),

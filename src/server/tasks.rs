@@ -33,7 +33,7 @@ const CHORES: &[(&str, Start)] = &[
     ("node_reports", |app| app.group.keep_exchanging(&app.insight.loaded.config, app.tls.as_ref()).boxed()),
     ("erasure", |app| holdfast_compliance::erasure::run(app).boxed()),
     ("history_indexes", |app| indexes::build_when_due(app).boxed()),
-    ("retention", |app| holdfast_compliance::retention::run(app).boxed()),
+    ("retention", |app| holdfast_compliance::retention::run(app, &app.backups).boxed()),
     ("rules_version", |app| chores::raise_rules(&app.node).boxed()),
     ("event_delivery", |app| app.hub.clone().flush_deferred().boxed()),
     ("file_cleanup", |app| app.files.clone().keep_tidy().boxed()),

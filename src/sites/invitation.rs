@@ -4,7 +4,9 @@ use age::DecryptError;
 use age::scrypt::{Identity, Recipient};
 use age::secrecy::SecretString;
 use data_encoding::{BASE64, HEXUPPER};
+use holdfast_base::clock::now_ms;
 use holdfast_base::input::half_width;
+use holdfast_core::limits::DAY_MS;
 use holdfast_core::rows::Secret;
 use holdfast_core::sites::commands::Join;
 use holdfast_core::text::is_ignorable;
@@ -31,6 +33,9 @@ pub struct Invitation {
 struct Extension {
     #[prost(message, optional, tag = "40")]
     ca: Option<Secret>,
+    /// When it was made. Version 0.3 leaves it out.
+    #[prost(uint64, tag = "41")]
+    created_ms: u64,
 }
 
 fn secret(passphrase: &str) -> SecretString {
@@ -44,7 +49,7 @@ pub fn seal(join: &Join) -> Result<Invitation> {
 
 /// Like [`seal`], and includes the built-in CA with its key.
 pub fn seal_with_ca(join: &Join, ca: Option<Secret>) -> Result<Invitation> {
-    let plain = [join.encode_to_vec(), Extension { ca }.encode_to_vec()].concat();
+    let plain = [join.encode_to_vec(), Extension { ca, created_ms: now_ms() }.encode_to_vec()].concat();
     let mut random = [0; 12];
     getrandom::fill(&mut random).map_err(ApiError::internal)?;
     let passphrase = random.chunks(2).map(|group| HEXUPPER.encode(group)).collect::<Vec<_>>().join("-");
@@ -69,9 +74,15 @@ pub fn open_with_ca(text: &str, passphrase: &str) -> Result<(Join, Option<Secret
     let mut identity = Identity::new(secret(passphrase));
     identity.set_max_work_factor(WORK_FACTOR);
     match age::decrypt(&identity, &encrypted) {
-        Ok(plain) => Join::decode(&plain[..])
-            .and_then(|join| Ok((join, Extension::decode(&plain[..])?.ca)))
-            .map_err(|_| damaged()),
+        Ok(plain) => match (Join::decode(&plain[..]), Extension::decode(&plain[..])) {
+            // Its messages would look old, and expire early at every site.
+            (Ok(_), Ok(extension)) if extension.created_ms > now_ms() + DAY_MS => Err(invalid(
+                "site_clock_behind",
+                "This machine's date is before that of the invitation. Correct the clock, here or at the inviting site.",
+            )),
+            (Ok(join), Ok(extension)) => Ok((join, extension.ca)),
+            _ => Err(damaged()),
+        },
         Err(DecryptError::DecryptionFailed) => {
             Err(invalid("site_passphrase_wrong", "The passphrase does not fit this invitation."))
         }

@@ -18,6 +18,7 @@ pub(crate) mod discovery;
 mod disk;
 mod duties;
 mod events;
+mod evidence;
 mod extras;
 pub(crate) mod feed;
 mod file_previews;

@@ -10,9 +10,13 @@ use crate::support::retention::{self, Clock};
 use crate::support::{Command, Options, PASSWORD, Person, Server, residue, until};
 
 async fn restore(from: &Path, data: &Path, more: &[&str]) -> String {
+    restore_at(&Clock::new(), from, data, more).await
+}
+
+async fn restore_at(clock: &Clock, from: &Path, data: &Path, more: &[&str]) -> String {
     let arguments =
         ["restore", "--json", "--force", "--from", from.to_str().unwrap(), "--data", data.to_str().unwrap()];
-    Command::new(&[&arguments, more].concat()).run().await.expect(0).json()["notes"].to_string()
+    clock.command(Command::new(&[&arguments, more].concat())).run().await.expect(0).json()["notes"].to_string()
 }
 
 /// The restored server lacks the expired text, has the hold, and waits for an admin.
@@ -71,14 +75,14 @@ async fn expired_text_is_scrubbed_weekly_and_an_old_backup_does_not_bring_it_bac
     server.kill9();
 
     let (elsewhere, flags) = (scratch.path().join("data"), ["--key", key_file, "--backup", old.as_str().unwrap()]);
-    assert!(restore(backups.path(), &elsewhere, &flags).await.contains("A legal hold exists"));
+    assert!(restore_at(&clock, backups.path(), &elsewhere, &flags).await.contains("A legal hold exists"));
     assert_reinstated(&elsewhere, &owner, &secret).await;
 
     // With only forged lists on the target, that of the replaced directory still counts.
     for (number, list) in Vec::from_iter(lists.read_dir().unwrap()).into_iter().enumerate() {
         std::fs::rename(list.unwrap().path(), lists.join(format!("9{number}-renamed"))).unwrap();
     }
-    assert!(restore(backups.path(), server.data(), &flags).await.contains("is not signed"));
+    assert!(restore_at(&clock, backups.path(), server.data(), &flags).await.contains("is not signed"));
     assert_reinstated(server.data(), &owner, &secret).await;
 }
 
@@ -133,9 +137,33 @@ async fn an_old_backup_does_not_end_the_separation_of_duties() {
     server.command(&["backup", "now"]).run().await.expect(0);
     server.kill9();
 
-    restore(backups.path(), server.data(), &["--backup", old.as_str().unwrap()]).await;
+    let said = restore(backups.path(), server.data(), &["--backup", old.as_str().unwrap()]).await;
+    assert!(said.contains("holdfast duty assign"), "{said}");
     server.start_again().await;
     let system = Person::from_answer(&server.api(), &log_in(&server.api(), &system.username, PASSWORD).await.json());
     system.api.get("/admin/holds").await.refused(403, "duty_required");
     assert_eq!(system.finding("duty_vacant").await.unwrap()["names"], json!(["security", "audit"]));
+}
+
+#[tokio::test]
+async fn a_restore_brings_back_what_a_wrong_clock_has_removed() {
+    let (backups, scratch, clock) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap(), Clock::new());
+    let (mut server, owner) = Server::start_set_up(clock.options(super::without_index())).await;
+    let channel = owner.channel("public", &[]).await;
+    retention::shorten(&server, "channels", 5).await;
+    owner.say(&channel, "today").await;
+    owner.add_backup_target(backups.path()).await;
+    let first = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200)["backups"][0]["name"].clone();
+    clock.set(20);
+    assert_eq!(retention::expire(&server).await["purged_messages"], 1);
+    server.command(&["backup", "now"]).run().await.expect(0);
+    server.stop().await;
+
+    let data = scratch.path().join("data");
+    let said = restore(backups.path(), &data, &["--backup", first.as_str().unwrap()]).await;
+    assert!(said.contains("a clock was wrong"), "{said}");
+    let restored = Server::start(super::without_index().data(&data)).await;
+    let reader = Person::from_answer(&restored.api(), &log_in(&restored.api(), &owner.username, PASSWORD).await.json());
+    retention::expire(&restored).await;
+    assert_eq!(reader.history(&channel).await[0]["body"], "today");
 }

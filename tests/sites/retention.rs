@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::retention::{Clock, NO_INDEX, expire, shorten, write_everything};
-use crate::support::sites::{Site, file, node};
+use crate::support::sites::{Site, file, node, text};
 use crate::support::{Server, residue, until};
 
 async fn start(name: &'static str, clock: &Clock) -> Site {
@@ -65,4 +65,19 @@ async fn expired_text_and_a_lost_zone_leave_the_disks_of_another_site() {
         residue::assert_erased(site.server.data(), &expired);
     }
     residue::assert_erased(second.server.data(), &moved);
+}
+
+#[tokio::test]
+async fn a_server_whose_clock_is_behind_does_not_join() {
+    let (right, behind, folder) = (Clock::new(), Clock::new(), tempfile::tempdir().unwrap());
+    right.set(3);
+    let (first, second) = (start("北京", &right).await, start("上海", &behind).await);
+    first.server.set_up().await;
+    first.ok(&["init", first.name]).await;
+    let file = folder.path().join("invitation");
+    let made = first.ok(&["invite", second.name, "--out", text(&file)]).await;
+    let join = || second.server.command(&["site", "join", text(&file)]).input(made["passphrase"].as_str().unwrap());
+    assert!(join().run().await.expect(1).stderr.contains("site_clock_behind"));
+    behind.set(3);
+    join().run().await.expect(0);
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::files::send_file;
 use super::people::client_id;
-use super::{Options, Person, Server};
+use super::{Command, Options, Person, Server};
 
 /// A scrub waits for the indexer, which has a low priority.
 pub(crate) const NO_INDEX: &str = "[search]\nindex = false\n";
@@ -27,6 +27,11 @@ impl Clock {
     pub(crate) fn options(&self, mut options: Options) -> Options {
         options.env.push((holdfast_base::clock::TEST_OFFSET_VARIABLE.to_owned(), self.file().display().to_string()));
         options
+    }
+
+    /// A command with this clock.
+    pub(crate) fn command(&self, command: Command) -> Command {
+        command.env(holdfast_base::clock::TEST_OFFSET_VARIABLE, &self.file().display().to_string())
     }
 
     /// Sets it this many days after the real time. Sessions end after 30.

@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 use holdfast::core::command::LEVEL;
 use serde_json::{Value, json};
 
+use crate::api::discovery::Counsel;
+use crate::support::files::send_file;
 use crate::support::load::{Load, Senders, flood};
 use crate::support::{Answer, Book, Command, Pair, PairOptions, Person, Server, Site, until};
 use crate::upgrade::day::a_day;
@@ -152,6 +154,41 @@ async fn a_pair_of_the_released_version_is_upgraded_while_people_chat() {
 }
 
 /// The released site relays between two of this version, and is then updated. A release without sites is updated before it joins.
+/// Releases before 0.3.0 have no holds, so their site is updated before it gets one.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn evidence_reaches_the_other_site_once_both_are_upgraded() {
+    use crate::support::sites;
+    let (mut options, address) = sites::node();
+    if released_level().await.as_str() >= "6" {
+        options.site = options.site.runs(&released());
+    }
+    let mut old = sites::Site { name: "Beijing", server: Server::start(options).await, address };
+    let owner = old.server.set_up().await;
+    let (member, counsel) = (owner.invite("member", &[]).await, Counsel::new().await);
+    let channel = owner.channel("public", &[&member]).await;
+    owner.api.post("/admin/holds", json!({"name": "Case", "user_ids": [member.id]})).await.expect(201);
+    member.change(&send_file(&member, &channel, "plan.txt", b"zqfile").await, None).await;
+    old.ok(&["init", old.name]).await;
+    let new = old.linked("Shanghai").await;
+    let there = new.sign_in_when_filled(&member).await;
+    there.change(&there.say(&channel, "zqnew").await, None).await;
+    new.sync(&old).await;
+
+    old.server.stop().await;
+    old.server.change(|options| options.site.launcher.clear());
+    old.server.restart().await;
+    for (site, other) in [(&old, &new), (&new, &old)] {
+        until("a drill finds all evidence at the other site", async || {
+            let report: Value = serde_json::from_str(&site.run(&["drill", other.name, "--json"]).await.stdout).ok()?;
+            let evidence = report["checks"].as_array()?.iter().find(|check| check["code"] == "evidence")?;
+            (evidence["result"] == "pass").then_some(())
+        })
+        .await;
+        let export = counsel.obtain(&other.server, &other.sign_in(&owner).await, &["--user", &member.username]).await;
+        assert!(export.contains("zqfile") && export.contains("zqnew"), "{}", other.name);
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sites_are_upgraded_one_by_one() {
     use crate::support::sites::{self, texts};

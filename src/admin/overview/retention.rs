@@ -1,9 +1,10 @@
 //! The alarms of retention, legal holds and erasure.
 
+use holdfast_backup::service::BackupService;
 use holdfast_core::erasure;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
-use holdfast_core::retention::clock::{self, ExpiryPause};
+use holdfast_core::retention::clock::ExpiryPause;
 use holdfast_core::retention::{self, holds, policy, removals};
 use holdfast_core::rows::Backups;
 use holdfast_core::sites::{self, Read, eviction, extension};
@@ -54,11 +55,13 @@ fn not_replicated(view: &dyn View) -> Read<Option<Finding>> {
     Ok((!names.is_empty()).then(|| Finding::new(FindingCode::EvidenceNotReplicated, text).about(names)))
 }
 
-pub(super) fn findings(view: &dyn View, now_ms: u64) -> Read<Vec<Finding>> {
+pub(super) fn findings(view: &dyn View, backups: &BackupService, now_ms: u64) -> Read<Vec<Finding>> {
     let mut found = Vec::from_iter(late_erasure(view, now_ms)?);
     let Some(state) = retention::state(view)? else { return Ok(found) };
     let is_late = state.run_ms.max(state.requested_ms) + LATE_MS < now_ms;
-    match clock::pause(view, now_ms)?.filter(|pause| *pause != ExpiryPause::CatchingUp || is_late) {
+    match holdfast_compliance::retention::pause(view, backups, now_ms)?
+        .filter(|pause| *pause != ExpiryPause::CatchingUp || is_late)
+    {
         Some(pause) => {
             let code = serde_json::json!(pause);
             found.push(Finding::new(FindingCode::ExpiryPaused, pause.advice()).about(code.as_str()));

@@ -85,7 +85,7 @@ impl Lists {
             unproven.extend(doubtful);
         }
         self.drop_impossible_floors(restored)?;
-        self.drop_vacant_separation(restored)?;
+        self.warn_of_vacant_duties(restored)?;
         if !unproven.is_empty() {
             let ids = Vec::from_iter(unproven.iter().map(u64::to_string)).join(", ");
             self.warnings.push(format!("These users or conversations were created while the log's clock was ahead, so the retention list may mean others with the same IDs: {ids}. Their erasures, expiry, policies and duties from after the restored moment are not applied: check them before users sign in."));
@@ -126,8 +126,8 @@ impl Lists {
         Ok(())
     }
 
-    /// Separation without a holder of each duty would lock every admin out.
-    fn drop_vacant_separation(&mut self, restored: &dyn View) -> Result<(), ViewError> {
+    /// Only the command line can fill them. Turning the separation off would let an old backup end it.
+    fn warn_of_vacant_duties(&mut self, restored: &dyn View) -> Result<(), ViewError> {
         let (mut listed, mut is_listed, mut has_security) = (Changes::new(restored), false, false);
         for (key, row) in self.lists.iter().flat_map(|list| &list.manifest.entries).filter_map(ManifestEntry::row) {
             is_listed |= key == Key::Separation;
@@ -141,10 +141,7 @@ impl Lists {
             && !duties::is_separated(restored)?
             && holdfast_core::sites::own(restored)?.is_none()
         {
-            for list in &mut self.lists {
-                list.manifest.entries.retain(|entry| Key::decode(&entry.key) != Some(Key::Separation));
-            }
-            self.warnings.push("The separation of duties is off, because the backup has no account of a security officer. Assign the duties, and turn it on again.".to_owned());
+            self.warnings.push("The separation of duties stays on, but the backup has no account of a security officer. Create the accounts with `holdfast user add`, then run `holdfast duty assign`.".to_owned());
         }
         Ok(())
     }

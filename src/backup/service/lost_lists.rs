@@ -1,16 +1,19 @@
 //! Applies what a target's retention list has and this server has lost, before the list is replaced.
 
+use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, Command, Envelope};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands::Action;
 use holdfast_core::retention::{self, manifest::Manifest};
 use holdfast_core::rows::Reference;
-use holdfast_core::view::ViewExt as _;
+use holdfast_core::view::{ViewError, ViewExt as _};
 
 use super::BackupService;
+use super::look::Seen;
 use crate::BackupError;
 use crate::crypt::read_identities;
 use crate::repository::Place;
+use crate::repository::survey::LossKind;
 use crate::retention_list::{Origin, RetentionList, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -76,6 +79,25 @@ impl BackupService {
         let lost = Manifest { import_links: if has_level { lost.import_links } else { Vec::new() }, ..lost };
         lost.into_commands().into_iter().try_for_each(|command| self.propose_blocking(command))?;
         Ok(Standing::Applied)
+    }
+
+    /// Records in the state that a target has backups of records that it lacks, so that no export is called complete.
+    pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
+        let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
+        let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
+        let is_lost =
+            |backup: &&Seen| look.losses.iter().any(|loss| loss.kind == LossKind::Lost && loss.backup == backup.name);
+        let is_new = look
+            .backups
+            .iter()
+            .filter(is_lost)
+            .any(|backup| (state.restored_ms..now_ms()).contains(&backup.finished_ms));
+        if is_new && node.leads() && holdfast_core::machine::has_fifth_rules(node.projection())? {
+            let command = Some(Action::Reinstate(Manifest::default()).into());
+            // The next tick tries again.
+            drop(node.propose(&Envelope { actor: Some(Actor::system()), command }).await);
+        }
+        Ok(())
     }
 
     /// Whether a list was read at a position that this log does not have.

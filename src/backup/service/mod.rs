@@ -58,6 +58,7 @@ pub use jobs::{Job, JobKind, JobOutcome, JobState};
 pub use look::{Seen, SeenDrill};
 pub use others::AllJobs;
 pub use preview::Kept;
+pub use retention_lists::ListCheck;
 pub use scrub::OlderBackups;
 pub use status::BackupStatus;
 pub use status::TargetStatus;
@@ -467,6 +468,12 @@ impl BackupService {
         tried.await.map_err(|error| ServiceError::Broken(error.to_string()))?
     }
 
+    /// When the server started.
+    #[must_use]
+    pub fn opened_ms(&self) -> u64 {
+        self.0.started_ms
+    }
+
     /// Works until `shutdown`, then stops the jobs that run.
     pub async fn run(self, shutdown: CancellationToken) {
         tokio::join!(shutdown.run_until_cancelled(self.keep_list()), self.keep_ticking(&shutdown));
@@ -521,6 +528,7 @@ impl BackupService {
             if duty.is_here() || self.0.options.node.leads() || self.is_list_failing(&target.name) {
                 self.store_list_if_changed(target);
             }
+            self.note_lost_history(&target.name).await?;
         }
         let taken = self.taken_elsewhere().await;
         while let Some((job, cancel)) = self.0.board.begin(now, &taken) {

@@ -38,6 +38,24 @@ struct Attempt {
     role: (u64, bool),
     /// The target's list may have holds or erasures that the state lacks, so it stays.
     is_unapplied: bool,
+    /// The target's list has been compared with the state since the server started.
+    is_compared: bool,
+}
+
+/// Whether the state has been checked against a target's list since the server started. It may be a rolled-back copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ListCheck {
+    /// No target could be read.
+    Failed,
+    /// One has been compared or has no list, or there are no targets.
+    Done,
+    /// A target has not been tried yet.
+    Pending,
+}
+
+/// An unreachable target has its own alarm, and an empty one gets the list with its first backup.
+fn takes_list(look: &look::Look) -> bool {
+    look.error.is_none() && !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none())
 }
 
 impl BackupService {
@@ -80,12 +98,8 @@ impl BackupService {
     /// Stores a changed list in the background, also while a long job runs on the target.
     pub(super) fn store_list_if_changed(&self, target: &BackupTarget) {
         let Some(list) = self.0.lists.current.try_lock().and_then(|current| current.clone()) else { return };
-        // An unreachable target has its own alarm, and an empty one gets the list with its first backup.
         let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
-        let is_ready = |look: &Arc<look::Look>| {
-            look.error.is_none() && !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none())
-        };
-        let Some(unconfirmed) = look.filter(is_ready).map(|look| look.unconfirmed) else { return };
+        let Some(unconfirmed) = look.filter(|look| takes_list(look)).map(|look| look.unconfirmed) else { return };
         let mut attempts = self.0.lists.attempts.lock();
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
@@ -98,7 +112,9 @@ impl BackupService {
             !last.is_running
                 && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
         }) {
-            let attempt = Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, is_unapplied };
+            let is_compared = last.is_some_and(|last| last.is_compared);
+            let attempt =
+                Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, is_unapplied, is_compared };
             attempts.insert(target.name.clone(), attempt);
             let (service, target) = (self.clone(), target.clone());
             tokio::task::spawn_blocking(move || {
@@ -121,7 +137,8 @@ impl BackupService {
         cancel: &CancellationToken,
     ) {
         let (role, was_unapplied) = (self.role(), self.is_list_unapplied(&target.name));
-        let store = || -> Result<Standing, Box<dyn std::error::Error>> {
+        let mut is_compared = self.0.lists.attempts.lock().get(&target.name).is_some_and(|last| last.is_compared);
+        let mut store = || -> Result<Standing, Box<dyn std::error::Error>> {
             let settings = self.settings()?;
             let recipients: Vec<Recipient> =
                 settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
@@ -133,6 +150,7 @@ impl BackupService {
             let repository = look::open(target, &self.0.options.data, cancel)?;
             let folder = folder(unconfirmed);
             let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), was_unapplied)?;
+            is_compared |= role.1;
             if standing == Standing::Covered {
                 list.store((&repository, &folder), &signer, &recipients)?;
             }
@@ -142,8 +160,28 @@ impl BackupService {
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
         let is_unapplied = stored.as_ref().map_or(was_unapplied, |standing| *standing == Standing::Unapplied);
         let failed = stored.is_err().then(Instant::now);
-        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied };
+        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied, is_compared };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
+    }
+
+    /// How far the check of the targets' lists is.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn list_check(&self) -> Result<ListCheck, ViewError> {
+        let of = |target: &BackupTarget| {
+            let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
+            match (self.0.lists.attempts.lock().get(&target.name), look) {
+                (Some(attempt), _) if attempt.is_compared => ListCheck::Done,
+                (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
+                (_, Some(look)) if look.error.is_some() => ListCheck::Failed,
+                (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
+                _ => ListCheck::Pending,
+            }
+        };
+        let settings = self.settings()?;
+        let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
+        Ok(targets.map(of).max().unwrap_or(ListCheck::Done))
     }
 
     fn role(&self) -> (u64, bool) {

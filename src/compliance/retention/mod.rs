@@ -6,12 +6,14 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use holdfast_api::{ApiError, App};
+use holdfast_backup::service::{BackupService, ListCheck};
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::work::{AtWork, WorkName, WorkProgress, WorkUnit};
 use holdfast_core::command::{Actor, Envelope};
 use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
 use holdfast_core::refusal::RefusalCode;
+use holdfast_core::retention::clock::ExpiryPause;
 use holdfast_core::retention::commands::Action;
 use holdfast_core::retention::{self, clock, edit_history, jobs};
 use holdfast_core::rows::Value;
@@ -38,10 +40,29 @@ pub enum Task {
 /// # Errors
 /// A failing state.
 pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
+    task(view, now_ms, true)
+}
+
+/// Why nothing expires now.
+///
+/// # Errors
+/// A failing state.
+pub fn pause(view: &dyn View, backups: &BackupService, now_ms: u64) -> Read<Option<ExpiryPause>> {
+    Ok(clock::pause(view, now_ms)?.or(waits_for_target(view, backups)?.then_some(ExpiryPause::BackupTarget)))
+}
+
+/// Whether the daily run waits for a backup target that does not answer. An admin's request does not.
+fn waits_for_target(view: &dyn View, backups: &BackupService) -> Read<bool> {
+    let Some(state) = retention::state(view)? else { return Ok(false) };
+    let is_requested = state.run_ms == 0 && state.requested_ms >= backups.opened_ms();
+    Ok(!is_requested && backups.list_check()? == ListCheck::Failed)
+}
+
+fn task(view: &dyn View, now_ms: u64, may_run: bool) -> Read<Option<Task>> {
     let Some(state) = retention::state(view)? else { return Ok(None) };
     Ok(if !edit_history::due(view)?.is_empty() && !sites::restored::is_catching_up(view)? {
         Some(Task::Collect)
-    } else if state.run_ms / DAY_MS != now_ms / DAY_MS && clock::pause(view, now_ms)?.is_none() {
+    } else if may_run && state.run_ms / DAY_MS != now_ms / DAY_MS && clock::pause(view, now_ms)?.is_none() {
         Some(Task::Run)
     } else if !jobs::due(view)?.is_empty() && expiry::has_all_settings(view)? {
         Some(Task::Purge)
@@ -52,7 +73,7 @@ pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
 }
 
 /// Runs until it is dropped.
-pub async fn run(app: &App) {
+pub async fn run(app: &App, backups: &BackupService) {
     let mut followed = Instant::now();
     loop {
         tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
@@ -63,7 +84,15 @@ pub async fn run(app: &App) {
         if followed.elapsed() < Duration::from_millis(RETENTION_TAKEOVER_MS) && !app.group.peers().is_empty() {
             continue;
         }
-        let outcome = match next_task(app.node.projection(), now_ms()) {
+        let view = app.node.projection();
+        let next = || {
+            let may_run = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
+            match next_task(view, now_ms())? {
+                Some(Task::Run) if !may_run()? => task(view, now_ms(), false),
+                next => Ok(next),
+            }
+        };
+        let outcome = match next() {
             Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
             Ok(Some(task)) => perform(app, task).await,
             Ok(None) | Err(_) => Ok(()),

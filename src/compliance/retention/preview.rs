@@ -54,7 +54,8 @@ impl DiscardPreview {
         let mut changed = Changes::new(view);
         changed.scan_own_writes();
         changed.put(Key::Hold(id), Hold { released: true, ..hold })?;
-        Self::between(view, &changed, now_ms)
+        // By the end of the notice period, every pending period has begun.
+        Self::between(view, &changed, now_ms + u64::from(RETENTION_NOTICE_DAYS) * DAY_MS)
     }
 
     /// Counts what is covered at a time in one state, and not in the other.
@@ -97,12 +98,12 @@ impl PolicyPreview {
         let from_ms = now_ms + if shorter { u64::from(RETENTION_NOTICE_DAYS) * DAY_MS } else { 0 };
         let (mut preview, mut changed) = (Self { shorter, from_ms, ..Self::default() }, Changes::new(view));
         changed.put(Key::Policy(change.target), policy::immediate(change, now_ms))?;
+        let (mut current, chain) = (Changes::new(view), policy::Chain::of(view, change.target)?);
         if shorter {
-            // A pending change of the same target is replaced, so what it would discard counts too.
-            let (mut current, periods) = (Changes::new(view), Some(policy::Chain::of(view, change.target)?.at(now_ms)));
-            if policy::Chain::of(view, change.target)?.next_change_ms(now_ms).is_some() {
-                current
-                    .put(Key::Policy(change.target), policy::immediate(&PolicyChange { periods, ..*change }, now_ms))?;
+            // A pending change of the same target is replaced, so what it would remove counts too.
+            if chain.next_change_ms(now_ms).is_some() {
+                let present = PolicyChange { periods: Some(chain.at(now_ms)), ..*change };
+                current.put(Key::Policy(change.target), policy::immediate(&present, now_ms))?;
             }
             preview.preserved = DiscardPreview::between(&current, &changed, from_ms)?;
         }
@@ -113,10 +114,9 @@ impl PolicyPreview {
         }
         for found in scan::by_id::<Channel>(view, |id| Key::Channel(ChannelId(id))) {
             let channel = ChannelId(found?.0);
-            // A removed override inherits pending changes too.
-            let at_ms = if change.periods.is_none() { from_ms } else { now_ms };
-            let old = policy::of_channel(view, channel, at_ms)?.cutoff_ms(from_ms);
-            let new = policy::of_channel(&changed, channel, at_ms)?.cutoff_ms(from_ms);
+            // The pending changes of other targets have begun by then.
+            let old = policy::of_channel(&current, channel, from_ms)?.cutoff_ms(from_ms);
+            let new = policy::of_channel(&changed, channel, from_ms)?.cutoff_ms(from_ms);
             if new > old {
                 preview.count(view, channel, &(old..new))?;
             }

@@ -60,11 +60,11 @@ pub fn is_about(view: &dyn View, row: &Approval, user: u64) -> Result<bool, View
 
 /// Whether an audit record is of a request about a user, or of a hold that names them. A copy from another site has only its terms.
 pub fn is_audit_about(view: &dyn View, record: &Audit, user: u64) -> Result<bool, ViewError> {
-    let is_held = |id| Ok(view.row::<Hold>(Key::Hold(id))?.is_some_and(|hold| hold.names(user)));
+    let is_held = |id| view.row::<Hold>(Key::Hold(id))?.map_or(Ok(false), |hold| holds::is_about(view, &hold, user));
     match record.target_kind.as_str() {
         _ if record.actor == user => Ok(false),
         "hold" => is_held(record.target),
-        "approval" => {
+        "approval" | "export" => {
             if let Some(row) = view.row::<Approval>(Key::Approval(record.target))? {
                 return is_about(view, &row, user);
             }

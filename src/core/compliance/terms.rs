@@ -61,8 +61,13 @@ impl Terms {
     pub(super) fn names(&self, view: &dyn View, user: u64) -> Read<bool> {
         Ok(match self {
             Self::AdminRequest(_) | Self::Retention(_) => false,
-            Self::HoldRelease(id) => view.row::<Hold>(Key::Hold(*id))?.is_some_and(|hold| hold.names(user)),
-            Self::Discovery(terms) => terms.users.contains(&user),
+            Self::HoldRelease(id) => {
+                view.row::<Hold>(Key::Hold(*id))?.map_or(Ok(false), |hold| holds::is_about(view, &hold, user))?
+            }
+            Self::Discovery(terms) => {
+                terms.users.contains(&user)
+                    || crate::retention::lineage::is_party(view, &terms.channels, crate::ids::UserId(user))?
+            }
             Self::Erasure(terms) => terms.user == user,
         })
     }

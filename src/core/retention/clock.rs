@@ -25,6 +25,8 @@ pub enum ExpiryPause {
     SiteTooOld,
     /// Settings from another site are still arriving, and may include a hold.
     CatchingUp,
+    /// No backup target has answered since the server started. Its list may have holds that the data lacks.
+    BackupTarget,
 }
 
 impl ExpiryPause {
@@ -44,6 +46,9 @@ impl ExpiryPause {
             Self::CatchingUp => {
                 "Expiry is paused until the settings of all other sites have arrived. Check `holdfast site status`."
             }
+            Self::BackupTarget => {
+                "Expiry is paused until a backup target has confirmed the legal holds. Repair the target. If the data is not from an older copy, `holdfast retention run` runs without it."
+            }
         }
     }
 }
@@ -62,8 +67,8 @@ pub fn is_plausible(view: &dyn View, now_ms: u64) -> Read<bool> {
     let Some(site) = sites::own(view)? else { return Ok(verified_ms == 0) };
     let is_strict = has_fifth_rules(view)? && !Mutation::AnyWitness.is_on();
     let gone = if is_strict { sites::safe::gone(view, &site)? } else { 0 };
-    // Some site has to verify the first date of all: the oldest, if another one agrees.
-    let is_first = verified_ms == 0 && sites::numbers(site.known & !site.branches & !gone).next() == Some(site.number);
+    // Some site has to verify the first date of all: the one that began, if another one agrees.
+    let is_first = verified_ms == 0 && site.number == 0;
     let mut is_alone = true;
     for peer in sites::numbers(site.peers() & !site.branches & !gone) {
         let profile = profile::of(view, peer)?;
@@ -104,8 +109,15 @@ pub(crate) fn require_running(ctx: &Context<'_>) -> Ruled<u64> {
     }
 }
 
+/// Evidence that a date in the future had ended is covered again once the clock is set back.
+fn follow_correction(ctx: &mut Context<'_>) -> Read<()> {
+    let is_back = state(&ctx.changes)?.is_some_and(|state| state.verified_ms > ctx.now_ms + DAY_MS);
+    if is_back { sites::extension::fills::ask_again(ctx) } else { Ok(()) }
+}
+
 pub(super) fn tick(ctx: &mut Context<'_>, run_ms: u64) -> Read<()> {
     let (now_ms, is_plausible) = (ctx.now_ms, is_plausible(&ctx.changes, ctx.now_ms)?);
+    follow_correction(ctx)?;
     update_state(ctx, |state| {
         if is_plausible {
             state.verified_ms = now_ms;
@@ -122,6 +134,7 @@ pub(super) fn request_run(ctx: &mut Context<'_>, confirms: bool) -> Ruled<()> {
     if confirms {
         let before = Some(serde_json::json!({ "verified_ms": old.verified_ms, "restored": old.restored }));
         ctx.audit(Act { action: "retention.resume", kind: "settings", target: 0, before, after: None });
+        follow_correction(ctx)?;
         update_state(ctx, |state| (state.verified_ms, state.restored) = (now_ms, false))?;
     } else {
         require_running(ctx)?;

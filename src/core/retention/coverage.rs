@@ -63,7 +63,8 @@ impl Coverage {
         let since_ms = clock::trusted_ms(view, now_ms)?.saturating_sub(u64::from(RETENTION_NOTICE_DAYS) * DAY_MS);
         let mut recent = Vec::new();
         for (id, hold) in holds::all(view)? {
-            if !hold.released || holds::seen_ms(view, id)? > since_ms {
+            // A hold that arrives in the current packet has no time yet.
+            if !hold.released || !(1..=since_ms).contains(&holds::seen_ms(view, id)?) {
                 recent.push((id, hold));
             }
         }
@@ -108,13 +109,17 @@ impl Coverage {
         self.preserve_ms == 0 && self.holds.is_empty()
     }
 
-    /// Whether a hold covers it. The message or this version must be in the hold's span; names and memberships need not.
+    /// Whether a hold covers it. The message must have been written or changed in the hold's span; names and memberships need not.
     #[must_use]
     pub fn is_held(&self, row: &Preserved) -> bool {
         let is_timeless = self.own.is_some() && row.kind().is_change();
         let times = [row.created_ms, row.written_ms, crate::sites::unix_ms(row.message)];
         let matches = |(hold, is_whole): &(Arc<Hold>, bool)| {
-            (*is_whole || hold.names(row.author)) && (is_timeless || times.into_iter().any(|at_ms| hold.spans(at_ms)))
+            (*is_whole || hold.names(row.author))
+                && (is_timeless
+                    || times.into_iter().any(|at_ms| hold.spans(at_ms))
+                    || row.active_ms > 0
+                        && hold.spans(hold.from_ms.clamp(row.created_ms.min(row.active_ms), row.active_ms)))
         };
         self.holds.iter().any(matches)
     }
@@ -150,6 +155,19 @@ impl Coverage {
             0
         } else {
             self.times(row).into_iter().fold(0, u64::max).saturating_add(self.preserve_ms)
+        }
+    }
+
+    /// A row if it must be kept. `active_ms` is when anything of its message was last written, because a hold covers whole messages.
+    pub(super) fn admit(&self, row: Preserved, active_ms: u64) -> Option<Preserved> {
+        if self.own.is_none() || self.is_held(&row) {
+            return self.covers(&row).then_some(row);
+        }
+        let active = Preserved { active_ms, ..row };
+        if self.is_held(&active) {
+            Some(active)
+        } else {
+            Some(Preserved { active_ms: 0, ..active }).filter(|row| self.covers(row))
         }
     }
 

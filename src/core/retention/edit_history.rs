@@ -39,6 +39,7 @@ pub(super) fn follow(ctx: &mut Context<'_>, writes: &[Write]) -> Read<()> {
         return Ok(());
     }
     if has_rule {
+        sites::extension::fills::ask_again(ctx)?;
         return request(ctx);
     }
     let holds = holds::active(&ctx.changes)?;
@@ -46,6 +47,7 @@ pub(super) fn follow(ctx: &mut Context<'_>, writes: &[Write]) -> Read<()> {
         if let Key::Member(channel, user) = write.key
             && holds.iter().any(|(_, hold)| hold.names(user.0))
         {
+            sites::extension::fills::ask_again(ctx)?;
             ctx.changes.put(Key::EvidenceDue(channel.0), Reference { id: ctx.index })?;
         }
     }
@@ -81,7 +83,8 @@ fn collect_channel(view: &dyn View, channel: ChannelId, coverage: &Coverage, sub
     scan::messages(view, channel, |place, message| {
         let all = if message.edits > 0 { evidence_in(view, place, message)? } else { Vec::new() };
         // The first is the current version.
-        for row in all.into_iter().skip(1).filter(|row| row.kind() == PreservedKind::Version && coverage.covers(row)) {
+        let earlier = all.into_iter().skip(1).filter(|row| row.kind() == PreservedKind::Version);
+        for row in earlier.filter_map(|row| coverage.admit(row, message.edited_ms)) {
             if !is_preserved(view, channel, &row)? {
                 bytes += row.encoded_len();
                 rows.push(super::row::Preserved { removed_ms: message.edited_ms, ..row });

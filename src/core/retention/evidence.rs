@@ -36,9 +36,22 @@ pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write],
     writes.iter().try_for_each(|write| search.marks(write))?;
     let Search { mut coverages, found, .. } = search;
     let keeps_all = has_fifth_rules(&ctx.changes)? && !Mutation::OnlyTexts.is_on();
-    for (channel, row) in found {
-        let is_known = keeps_all || row.kind <= PreservedKind::Reaction.into();
-        if is_known && coverages.of(&ctx.changes, channel)?.covers(&row) {
+    // When anything of each message was last written. One that is still in the chat has just been changed.
+    let mut active = BTreeMap::new();
+    let stays = |write: &Write| match &write.after {
+        Some(Value::Message(row)) if row.deleted_ms == 0 => Some((row.id, now_ms)),
+        _ => None,
+    };
+    let parts = found.iter().map(|(_, row)| {
+        let is_replaced = row.removal() == Removal::Edited && row.kind() != PreservedKind::Version;
+        (row.message, if is_replaced { now_ms } else { row.written_ms })
+    });
+    for (message, at_ms) in parts.chain(writes.iter().filter_map(stays)) {
+        active.entry(message).and_modify(|ms: &mut u64| *ms = at_ms.max(*ms)).or_insert(at_ms);
+    }
+    for (channel, row) in found.into_iter().filter(|(_, row)| keeps_all || row.kind <= PreservedKind::Reaction.into()) {
+        let active_ms = active.get(&row.message).copied().unwrap_or(0);
+        if let Some(row) = coverages.of(&ctx.changes, channel)?.admit(row, active_ms) {
             store(ctx, channel, row, &|key| Ok(before.get(key)?.is_some()))?;
         }
     }

@@ -64,9 +64,15 @@ pub fn find(view: &dyn View, id: u64) -> Ruled<Hold> {
     Ok(Arc::unwrap_or_clone(view.row(Key::Hold(id))?.ok_or(RefusalCode::HoldNotFound)?))
 }
 
-/// The same as a user may see it. A hold is hidden from the people that it names.
+/// Whether a hold names a user, or one of their direct or group messages.
+pub fn is_about(view: &dyn View, hold: &Hold, user: u64) -> Read<bool> {
+    Ok(hold.names(user) || super::lineage::is_party(view, &hold.channels, crate::ids::UserId(user))?)
+}
+
+/// A hold as a user may see it. It is hidden from the people that it is about.
 pub fn find_for(view: &dyn View, id: u64, user: u64) -> Ruled<Hold> {
-    Ok(Some(find(view, id)?).filter(|hold| !hold.names(user)).ok_or(RefusalCode::HoldNotFound)?)
+    let hold = find(view, id)?;
+    if is_about(view, &hold, user)? { Err(RefusalCode::HoldNotFound.into()) } else { Ok(hold) }
 }
 
 fn check(ctx: &Context<'_>, order: &HoldOrder, hold: &Hold) -> Ruled<()> {

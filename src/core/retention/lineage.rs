@@ -64,6 +64,27 @@ pub fn has_been_member(view: &dyn View, channel: ChannelId, user: UserId) -> Rea
         || has_fifth_rules(view)? && sites::evidence::has_member_cell(view, channel, user)?)
 }
 
+/// Records that the author of an imported message was in its conversation. They may have left it in the source.
+pub(crate) fn note_author(ctx: &mut Context<'_>, channel: ChannelId, user: UserId) -> Read<()> {
+    if has_been_member(&ctx.changes, channel, user)? || !has_fifth_rules(&ctx.changes)? {
+        return Ok(());
+    }
+    ctx.changes.put(Key::HeldMember(channel, user), Reference { id: ctx.now_ms })
+}
+
+/// Whether a person has been in one of the direct or group messages among some conversations.
+pub fn is_party(view: &dyn View, channels: &[u64], user: UserId) -> Read<bool> {
+    for id in channels.iter().copied().map(ChannelId) {
+        if let Some(row) = view.row::<Channel>(Key::Channel(id))?
+            && origin(view, &row)? == Origin::Group
+            && (row.direct.contains(&user.0) || has_been_member(view, id, user)?)
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Everyone who is in a conversation, or ever was.
 pub fn people(view: &dyn View, channel: ChannelId) -> Read<BTreeSet<u64>> {
     let mut found = sites::evidence::member_cells(view, channel)?;

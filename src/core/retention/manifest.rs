@@ -7,7 +7,7 @@ use bytes::Bytes;
 use prost::Message as _;
 
 use super::commands::Action;
-use super::{holds, scan, update_state};
+use super::{holds, note_restored, scan};
 use crate::chat::history::row::ImportedAccount;
 use crate::chat::{Context, Ruled};
 use crate::command::Command;
@@ -182,6 +182,6 @@ pub(super) fn reinstate(ctx: &mut Context<'_>, manifest: &Manifest) -> Ruled<()>
             ctx.changes.put(key, ImportedAccount::clone(&row))?;
         }
     }
-    update_state(ctx, |state| state.restored = true)?;
+    note_restored(ctx)?;
     site.map_or(Ok(()), |site| sites::retention::merge(ctx, site, &cells))
 }

@@ -54,6 +54,12 @@ pub(crate) fn enable(ctx: &mut Context<'_>) -> Read<()> {
     if state(&ctx.changes)?.is_none() { clock::tick(ctx, 0) } else { Ok(()) }
 }
 
+/// Pauses expiry, because the data is from an older copy.
+fn note_restored(ctx: &mut Context<'_>) -> Read<()> {
+    let at_ms = if has_fifth_rules(&ctx.changes)? { ctx.now_ms } else { 0 };
+    update_state(ctx, |state| (state.restored, state.restored_ms) = (true, at_ms))
+}
+
 /// Records that something was removed, so that a scrub follows.
 pub(crate) fn note_removal(ctx: &mut Context<'_>) -> Read<()> {
     ctx.changes.put(Key::LastRemoval, Reference { id: ctx.now_ms })
@@ -138,7 +144,7 @@ pub(crate) fn follow(ctx: &mut Context<'_>, before: &dyn View, command: &Command
             (Key::Hold(id), ..) => ctx.changes.put(Key::HoldSeen(id), Reference { id: ctx.now_ms })?,
             (Key::Policy(_), ..) => crate::chat::settings::announce(ctx)?,
             // A forced promotion may lack the latest holds, as a restore may.
-            (Key::LastRestore | Key::Audit(_), ..) => update_state(ctx, |state| state.restored = true)?,
+            (Key::LastRestore | Key::Audit(_), ..) => note_restored(ctx)?,
             (Key::Message(stream, _), None, Some(Value::Message(row))) => {
                 let channel = floor::channel_of(&ctx.changes, stream)?;
                 if floor::of(&ctx.changes, channel)?.has_expired(row.id, row.created_ms) {

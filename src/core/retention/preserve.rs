@@ -63,7 +63,7 @@ impl Preserved {
 
     /// Whether only the fifth rules write it.
     pub(crate) const fn needs_fifth_rules(&self) -> bool {
-        self.is_early || self.kind > PreservedKind::Reaction as i32
+        self.is_early || self.active_ms > 0 || self.kind > PreservedKind::Reaction as i32
     }
 
     /// Whether it would include another if it had the content of its absent files.
@@ -144,7 +144,11 @@ pub(crate) fn insert(
         update_state(ctx, |state| state.preserved += 1)?;
         return Ok(Some(slot));
     };
-    let mut new = Preserved { is_early: old.is_early || row.is_early, ..(*old).clone() };
+    let mut new = Preserved {
+        is_early: old.is_early || row.is_early,
+        active_ms: old.active_ms.max(row.active_ms),
+        ..(*old).clone()
+    };
     for file in new.absent_files.extract_if(.., |file| row.files.contains(file) && !old.files.contains(file)) {
         refer(ctx, &file)?;
         new.files.push(file);
@@ -189,6 +193,7 @@ pub(super) fn discard(ctx: &mut Context<'_>, keys: &[Key]) -> Ruled<()> {
             *counts.entry(channel).or_default() += 1;
             update_state(ctx, |state| state.preserved = state.preserved.saturating_sub(1))?;
             note_removal(ctx)?;
+            sites::extension::fills::note_gap(ctx)?;
         }
     }
     counts.into_iter().try_for_each(|(channel, count)| Ok(removals::count_discarded(ctx, channel, count)?))

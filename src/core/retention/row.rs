@@ -196,6 +196,9 @@ pub struct Preserved {
     /// Its message expired before the end of its period. It is covered until then.
     #[prost(bool, tag = "17")]
     pub is_early: bool,
+    /// When anything of its message was last written, if only that brings it into a hold's span. Format 6.
+    #[prost(uint64, tag = "18")]
+    pub active_ms: u64,
 }
 
 /// What a private channel without people of its own was created as. Of two values, the later variant applies.
@@ -303,6 +306,9 @@ pub struct RetentionState {
     /// When a run was last requested, or this row was created.
     #[prost(uint64, tag = "7")]
     pub requested_ms: u64,
+    /// When the data was last found to be from an older copy. Records from before then may be missing. Format 6.
+    #[prost(uint64, tag = "8")]
+    pub restored_ms: u64,
 }
 
 /// A scope that this site stores although it is outside its zone.

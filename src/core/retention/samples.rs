@@ -29,6 +29,7 @@ fn preserved() -> Preserved {
         removed_by: 9,
         removed_ms: 22,
         is_early: false,
+        active_ms: 0,
     }
 }
 
@@ -41,6 +42,7 @@ pub(crate) fn rows() -> Vec<Sample> {
     let state = RetentionState {
         verified_ms: 20,
         restored: true,
+        restored_ms: 0,
         run_ms: 19,
         purge_index: 3,
         purged: 4,
@@ -54,7 +56,11 @@ pub(crate) fn rows() -> Vec<Sample> {
         ("early_expiry", Key::EarlyExpiry(channel), EarlyExpiry { records: 3, newest_ms: 19 }.into()),
         ("removals", Key::Removals(1), removals.into()),
         ("evidence_due", Key::EvidenceDue(7), reference(3)),
-        ("extension_fill", Key::ExtensionFill(2), crate::sites::row::ExtensionFill { request: 9, row: 3 }.into()),
+        (
+            "extension_fill",
+            Key::ExtensionFill(2),
+            crate::sites::row::ExtensionFill { request: 9, row: 3, has_gaps: true }.into(),
+        ),
         ("retention_policy", Key::Policy(1), Policy { schedules, changed_ms: 20 }.into()),
         ("hold", Key::Hold(11), hold.into()),
         ("hold_note", Key::HoldNote(11), note.into()),

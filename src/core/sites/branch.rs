@@ -17,6 +17,7 @@ use crate::ids::{ChannelId, UserId, WebhookId};
 use crate::keys::Key;
 use crate::limits::{MESSAGE_BYTES_MAX, SITE_STAMP_MS_MAX, SITE_VALUE_BYTES_MAX};
 use crate::machine::has_fourth_rules;
+use crate::retention::row::{Preserved, PreservedKind};
 use crate::rows::{self, ChannelKind, MemberRole};
 use crate::view::{View, ViewExt};
 
@@ -83,10 +84,14 @@ pub(super) fn may_write(view: &dyn View, site: &Site, number: u32, name: &Name, 
     Ok(!Cell::default().join(cell, name.kind().merge()).versions.is_empty())
 }
 
-/// Whether a branch may hand over evidence of what a user did in a channel.
-pub(super) fn may_preserve(view: &dyn View, site: &Site, number: u32, channel: u64, author: u64) -> Read<bool> {
+/// Whether a branch may hand over evidence: only that of what its own users did.
+pub(super) fn may_preserve(view: &dyn View, site: &Site, number: u32, channel: u64, row: &Preserved) -> Read<bool> {
     let branch = Branch { view, site, number, is_lenient: true };
-    Ok(branch.holds(channel)? && branch.is_sender(channel, author)?)
+    Ok(match row.kind() {
+        PreservedKind::PersonName => branch.has(row.author)?,
+        PreservedKind::Joined | PreservedKind::Left => branch.holds(channel)? && branch.has(row.author)?,
+        kind => !kind.is_change() && branch.holds(channel)? && branch.is_sender(channel, row.author)?,
+    })
 }
 
 impl Branch<'_> {

@@ -44,6 +44,8 @@ pub(crate) fn export_to_zone(ctx: &mut Context<'_>, before: &dyn View, zone: &st
     let mut ledger = Ledger::new(ctx, site);
     if !zone.is_empty() {
         zones::place_new(&mut ledger, &writes, zone)?;
+    } else {
+        zones::place_archives(&mut ledger, &writes)?;
     }
     let mut to_show = Vec::new();
     for write in &writes {

@@ -40,7 +40,8 @@ pub(super) const fn by_site(site: u32, id: u64) -> u64 {
 }
 
 /// The time in an ID, in Unix milliseconds.
-pub(crate) const fn unix_ms(id: u64) -> u64 {
+#[must_use]
+pub const fn unix_ms(id: u64) -> u64 {
     (id >> (SITE_SHIFT + SITE_BITS)) + crate::ids::ID_EPOCH_MS
 }
 

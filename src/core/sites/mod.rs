@@ -57,7 +57,8 @@ pub(crate) use admin::run;
 pub use admin::{invitation, next_number};
 pub(crate) use export::{export, export_to_zone};
 pub use holdfast_cells::{Cell, Stamp, Version};
-pub(crate) use ids::{DERIVED, direct_id, entry_id, has_returned, site_bits, thread_id, unix_ms};
+pub use ids::unix_ms;
+pub(crate) use ids::{DERIVED, direct_id, entry_id, has_returned, site_bits, thread_id};
 pub use index::find as find_message;
 pub use takeover::{is_home, is_responsible};
 

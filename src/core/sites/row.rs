@@ -213,6 +213,9 @@ pub struct ExtensionFill {
     /// Its row in the journal.
     #[prost(uint64, tag = "2")]
     pub row: u64,
+    /// In this site's own: it has refused or discarded evidence since, which a peer may still have.
+    #[prost(bool, tag = "3")]
+    pub has_gaps: bool,
 }
 
 /// How this site reaches a peer. Without a connection, folder or broker, packets are exported and imported by hand.

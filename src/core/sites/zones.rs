@@ -75,6 +75,21 @@ pub(super) fn place_new(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Writ
     Ok(())
 }
 
+/// Places a new channel in the zone of the one whose imported history it holds.
+pub(super) fn place_archives(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Write]) -> Ruled<()> {
+    for write in writes.iter().filter(|write| write.before.is_none()) {
+        let Key::Channel(id) = write.key else { continue };
+        let Some(continued) = crate::retention::lineage::of(ledger.view(), id)?.continues.first().copied() else {
+            continue;
+        };
+        let zone: String = cells::json(ledger.view(), &Name::global(Kind::Placement, continued))?;
+        if cells::exists(ledger.view(), &name(&zone))? {
+            place_new(ledger, std::slice::from_ref(write), &zone)?;
+        }
+    }
+    Ok(())
+}
+
 /// The zone of a channel or user. Of concurrent choices, only the sites that all of them allow.
 fn placed(view: &dyn View, site: &Site, id: u64) -> Read<Holders> {
     let versions = cells::get(view, &Name::global(Kind::Placement, id))?.versions;

@@ -47,7 +47,15 @@ impl Exporter<'_> {
 
     /// Notes in the manifest if messages of a channel from a time on have expired, and returns before which time.
     pub(super) fn note_expiry(&mut self, id: ChannelId, from_ms: u64) -> Result<Option<u64>, ApiError> {
-        let before_ms = Some(floor::of(self.view, id)?.before_ms).filter(|ms| *ms > from_ms);
+        let floor = floor::of(self.view, id)?;
+        // A wrong clock leaves a time in the future. Nothing after the last expired message has gone.
+        let last_ms = floor.marks.values().max().map_or(0, |id| holdfast_core::sites::unix_ms(*id) + 1);
+        let before_ms = if floor.before_ms > holdfast_base::clock::now_ms() {
+            floor.before_ms.min(last_ms)
+        } else {
+            floor.before_ms
+        };
+        let before_ms = Some(before_ms).filter(|ms| *ms > from_ms);
         self.missing.expired_before_ms.extend(before_ms.map(|ms| (id.to_string(), ms)));
         Ok(before_ms)
     }

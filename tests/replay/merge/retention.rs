@@ -267,3 +267,20 @@ fn a_conflicting_edit_is_preserved_if_held_and_leaves_its_conflict_with_the_mess
         assert_eq!((kept_in_conflicts(&active.node).as_str(), is_preserved(&active)), ("", held_from != "never"));
     }
 }
+
+#[test]
+fn a_tails_longer_period_recovers_what_the_other_side_has_expired() {
+    let (mut active, channel) = Side::with_policy();
+    active.expire_after(8);
+    active.say(channel, "expired");
+    let (base, fork, mut tail) = (active.log.len(), active.node.view.clone(), active.split());
+    let periods = Some(RetentionPeriods { delete_after_days: 90, preserve_days: 0 });
+    tail.by_founder(Action::SetPolicy(PolicyChange { target: channel, periods }).into());
+    active.expire_after(8);
+    propose(&mut active, &tail.plan(&fork, base));
+    active.expire_after(9);
+    assert_eq!(active.preserved(), ["expired"]);
+    assert!(active.node.view.get(&Key::EarlyExpiry(ChannelId(channel))).unwrap().is_some(), "no alarm");
+    active.expire_after(90);
+    assert_eq!(active.preserved(), [""; 0]);
+}

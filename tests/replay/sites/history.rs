@@ -106,3 +106,19 @@ fn the_import_of_a_diverged_tail_is_dropped_and_later_messages_are_kept() {
         ["旧消息", "", "旧消息", "live"]
     );
 }
+
+#[test]
+fn the_separate_history_of_a_channel_is_in_its_zone() {
+    use holdfast::core::chat::history::commands::{Action, ImportChannel};
+    let (mut sites, _, general) = three(false);
+    let site = &mut sites[0];
+    site.zone("near", 0b011, &[general]);
+    begin(site, site.user_id("mia"));
+    let channel =
+        rows::Channel { kind: rows::ChannelKind::Public.into(), name: "archive".into(), ..Default::default() };
+    let import = ImportChannel { key: 7, channel, continues: vec![general], ..Default::default() };
+    site.admin(history::step(Action::Channel(Box::new(import))));
+    let archive = site.channel_id("archive");
+    converge(&mut sites);
+    assert_eq!(sites.each_ref().map(|site| site.channel(archive).is_some()), [true, true, false]);
+}

@@ -10,7 +10,7 @@ use holdfast::core::refusal::RefusalCode;
 use holdfast::core::rows::{DirectorySettings, Role, Secret};
 use holdfast::core::security::commands::{Action, AssignDuty, Candidates};
 use holdfast::core::security::row::{Duty, SignInRules};
-use holdfast::core::security::{duties, idle, locks, passwords, unused};
+use holdfast::core::security::{duties, idle, locks, passwords, rules, unused};
 use holdfast::core::sites::name::Kind;
 use holdfast::core::sites::profile::{self, Profile};
 
@@ -145,4 +145,20 @@ fn concurrent_assignments_leave_one_duty_and_every_site_protects_its_holder() {
         sites[2].run(by(owner), Command::LinkAccounts(link)).outcome.unwrap_err().code,
         RefusalCode::DutyHolderProtected
     );
+}
+
+#[test]
+fn concurrent_sign_in_rules_merge_to_the_stricter_value_of_each() {
+    let (mut sites, ..) = with_rules(false);
+    let old = (*rules::of(&sites[0].node.view).unwrap()).clone();
+    sites[0].admin(Action::UpdateRules(SignInRules { idle_minutes: 10, lock_failures: 10, ..old.clone() }));
+    pass(&mut sites, MINUTE_MS);
+    sites[1].admin(Action::UpdateRules(SignInRules { idle_minutes: 60, lock_failures: 3, ..old }));
+    converge(&mut sites);
+    for site in &sites {
+        let rules = rules::of(&site.node.view).unwrap();
+        assert_eq!((rules.idle_minutes, rules.lock_failures), (10, 3));
+        let conflicts = super::traps::open_conflicts(site);
+        assert_eq!(Vec::from_iter(conflicts[0].choices.iter().map(|one| one.in_effect)), [false, false, true]);
+    }
 }

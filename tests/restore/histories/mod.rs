@@ -1,6 +1,7 @@
 //! The life of a repository: what is reported as done restores, and no last copy is pruned.
 
 mod damage;
+mod holds;
 mod spares;
 
 use std::path::{Path, PathBuf};
@@ -358,31 +359,6 @@ async fn daily_backups_are_kept_after_one_with_a_clock_that_was_ahead() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_hold_that_was_rolled_back_is_named_and_must_be_placed_again() {
-    let mut office = Office::open().await;
-    let place = format!("hold place Case --channel {}", office.channel);
-    office.snapshot(false).await;
-    run(&office.server, &place).await;
-    office.owner.change(&office.owner.say(&office.channel, "evidence").await, None).await;
-    let last = office.back_up(false).await;
-    office.snapshot(true).await;
-    office.back_up(false).await;
-
-    let alarm = office.owner.finding("backup_last_copy").await.unwrap();
-    assert!(alarm["detail"].as_str().unwrap().contains("lacks 1 legal holds"), "{alarm}");
-    let accept = accept(&office.history("lost").await);
-    assert!(refused(&office.server, &accept).await.contains("Place the hold again"));
-    run(&office.server, &place).await;
-    run(&office.server, &accept).await;
-    office.back_up(true).await;
-    // The new hold is lost as well.
-    office.snapshot(true).await;
-    office.back_up(true).await;
-    run(&office.server, &format!("backup prune --from {} --keep-last 1", office.folder().display())).await;
-    assert!(office.keeps(&last).await);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_standby_that_returns_does_not_miss_what_the_active_node_has_pruned() {
     let pair = PairOptions::alone();
     let office = Office::open_with(pair.server(0)).await;
@@ -541,20 +517,4 @@ async fn the_standby_of_a_pair_that_was_rolled_back_goes_on_making_backups() {
         }
         assert!(run(&standby, "backup now").await.contains("stored up to"), "{put_back}");
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_hold_that_no_backup_has_is_missed_after_a_rollback() {
-    let mut office = Office::open().await;
-    let place = format!("hold place Case --channel {}", office.channel);
-    office.snapshot(false).await;
-    run(&office.server, &place).await;
-    run(&office.server, "backup verify disk").await;
-    assert_eq!(office.alarms().await, [""; 0]);
-    office.snapshot(true).await;
-    office.back_up(true).await;
-    assert_eq!(office.owner.finding("hold_lost").await.unwrap()["level"], "critical");
-    run(&office.server, &place).await;
-    office.back_up(false).await;
-    assert_eq!(office.alarms().await, [""; 0]);
 }

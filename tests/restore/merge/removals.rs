@@ -244,3 +244,21 @@ async fn someone_who_left_a_private_conversation_does_not_get_its_lost_messages_
     assert_eq!(texts(&leaver, &private).await, ["secret"]);
     machine.server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn merged_history_of_a_held_channel_stays_covered() {
+    use crate::support::imports::{Mattermost, post};
+    let mut machine = Machine::new(Options::plain()).await;
+    let hall = machine.owner.api.post("/channels", json!({"kind": "public", "name": "hall"})).await.expect(201);
+    let hall = hall["channel"]["id"].as_str().unwrap();
+    machine.owner.say(hall, "pilot").await;
+    machine.server.command(&["hold", "place", "Case", "--channel", hall]).run().await.expect(0);
+    machine.snapshot().await;
+    let history = Mattermost::new().user("ann", &["hall"], json!({})).post("hall", post("ann", 0, "zqold", json!({})));
+    machine.server.import(&history, &[]).await;
+    machine.server.finish_import().await;
+    let lost = machine.roll_back().await;
+    merge(&machine.server, &["--data-dir", text(&lost)]).await;
+    let counsel = crate::api::discovery::Counsel::new().await;
+    assert!(counsel.obtain(&machine.server, &machine.owner, &["--channel", hall]).await.contains("zqold"));
+}

@@ -1235,7 +1235,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The legal holds, including released ones, except those that name the caller. */
+        /** The legal holds, including released ones, except those about the caller. */
         get: operations["list_admin_holds"];
         put?: never;
         /** Places a legal hold. From now on, every covered version of a message is preserved. */
@@ -9061,7 +9061,7 @@ export interface components {
          * @description Why nothing expires.
          * @enum {string}
          */
-        ExpiryPause: "clock" | "restore" | "site_too_old" | "catching_up";
+        ExpiryPause: "clock" | "restore" | "site_too_old" | "catching_up" | "backup_target";
         /** @description The numbers of records and files in an export. */
         ExportCounts: {
             /**
@@ -10012,7 +10012,7 @@ export interface components {
             items: components["schemas"]["LegalHold"][];
             /**
              * Format: int64
-             * @description The number of preserved versions and other records at this site.
+             * @description The number of preserved versions and other records at this site. 0 for the subject of a hold.
              */
             preserved: number;
             /** @description The organisation's time zone, in which the days of a hold count. */

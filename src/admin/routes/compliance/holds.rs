@@ -135,22 +135,29 @@ impl LegalHold {
 pub(crate) struct HoldList {
     /// Newest first.
     items: Vec<LegalHold>,
-    /// The number of preserved versions and other records at this site.
+    /// The number of preserved versions and other records at this site. 0 for the subject of a hold.
     preserved: u64,
     /// The organisation's time zone, in which the days of a hold count.
     time_zone: String,
 }
 
-/// The legal holds, including released ones, except those that name the caller.
+/// The legal holds, including released ones, except those about the caller.
 #[utoipa::path(get, path = "/admin/holds", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = HoldList), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(State(app): State<App>, Admin(caller): Admin) -> Result<axum::Json<HoldList>, ApiError> {
     let list = app.look(move |app| {
         let view = app.node.projection();
-        let visible = holds::all(view)?.into_iter().rev().filter(|(_, hold)| !hold.names(caller.user().0));
-        let items = visible.map(|(id, hold)| LegalHold::of(view, id, &hold)).collect::<Read<_>>()?;
+        let (mut items, mut preserved) = (Vec::new(), retention::state(view)?.unwrap_or_default().preserved);
+        for (id, hold) in holds::all(view)?.into_iter().rev() {
+            if holds::is_about(view, &hold, caller.user().0)? {
+                // The number would rise with each message that the caller deletes.
+                preserved = 0;
+            } else {
+                items.push(LegalHold::of(view, id, &hold)?);
+            }
+        }
         let time_zone = view.row::<holdfast_core::rows::Settings>(Key::Settings)?.unwrap_or_default().time_zone.clone();
-        Ok(HoldList { items, time_zone, preserved: retention::state(view)?.unwrap_or_default().preserved })
+        Ok(HoldList { items, time_zone, preserved })
     });
     list.await.map(axum::Json)
 }

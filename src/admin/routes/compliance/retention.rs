@@ -7,14 +7,14 @@ use holdfast_api::routes::conversations::retention::{ChannelRetention, Retention
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_compliance::retention::preview::PolicyPreview;
-use holdfast_compliance::retention::{Interruptible, Task, next_task};
+use holdfast_compliance::retention::{Interruptible, Task, next_task, pause};
 use holdfast_core::access::is_open;
 use holdfast_core::chat::senders;
 use holdfast_core::compliance::approvals::has_sole_admin;
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
-use holdfast_core::retention::clock::{self, ExpiryPause};
+use holdfast_core::retention::clock::ExpiryPause;
 use holdfast_core::retention::commands::{Action, PolicyChange};
 use holdfast_core::retention::policy::{self, CHANNELS, DIRECT, ZONES};
 use holdfast_core::retention::row::RetentionPeriods;
@@ -25,6 +25,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::subjects;
+use crate::AdminState;
 use crate::routes::organisation::approvals::{self, Approval};
 
 const DEFAULTS: [(u64, &str, RetentionKind); 3] = [
@@ -177,10 +178,15 @@ fn policies(view: &dyn View, now_ms: u64) -> Read<Vec<RetentionPolicy>> {
 }
 
 impl RetentionStatus {
-    fn of(view: &dyn View) -> Read<Self> {
+    fn of(app: &AdminState) -> Read<Self> {
+        let view: &dyn View = app.node.projection();
         let (now_ms, own, outdated) = (now_ms(), sites::own(view)?.unwrap_or_default(), profile::outdated_sites(view)?);
         // First, so that the counts below are complete if nothing is running.
-        let running = matches!(next_task(view, now_ms)?, Some(Task::Run | Task::Purge | Task::Collect));
+        let paused = pause(view, &app.backups, now_ms)?;
+        let running = match next_task(view, now_ms)? {
+            Some(Task::Run) => paused.is_none(),
+            task => matches!(task, Some(Task::Purge | Task::Collect)),
+        };
         let (state, mut outside_zone, mut outdated_sites) = (retention::state(view)?, Vec::new(), Vec::new());
         for site in sites::all(view)? {
             outdated_sites.extend(outdated.contains(&site.number).then(|| site.name.clone()));
@@ -190,7 +196,7 @@ impl RetentionStatus {
         let state = state.unwrap_or_default();
         Ok(Self {
             policies: policies(view, now_ms)?,
-            paused: clock::pause(view, now_ms)?,
+            paused,
             now_ms,
             verified_ms: Some(state.verified_ms).filter(|ms| *ms > 0),
             last_run_ms: Some(state.run_ms).filter(|ms| *ms > 0),
@@ -204,15 +210,18 @@ impl RetentionStatus {
         })
     }
 
-    async fn read(app: &App) -> Result<axum::Json<Self>, ApiError> {
-        app.look(|app| Ok(axum::Json(Self::of(app.node.projection())?))).await
+    async fn read(app: &AdminState) -> Result<axum::Json<Self>, ApiError> {
+        app.look(|app| Ok(axum::Json(Self::of(app)?))).await
     }
 }
 
 /// The retention policies, and the state of expiry.
 #[utoipa::path(get, path = "/admin/retention", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = RetentionStatus), (status = "4XX", body = Problem)))]
-pub(crate) async fn status(State(app): State<App>, _auditor: Auditor) -> Result<axum::Json<RetentionStatus>, ApiError> {
+pub(crate) async fn status(
+    State(app): State<AdminState>,
+    _auditor: Auditor,
+) -> Result<axum::Json<RetentionStatus>, ApiError> {
     RetentionStatus::read(&app).await
 }
 
@@ -304,7 +313,7 @@ pub(crate) struct RetentionRun {
 #[utoipa::path(post, path = "/admin/retention/run", tag = "admin", request_body = RetentionRun, security(("bearer" = [])),
     responses((status = 202, body = RetentionStatus), (status = "4XX", body = Problem)))]
 pub(crate) async fn run(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     Admin(caller): Admin,
     Json(body): Json<RetentionRun>,
 ) -> Result<(StatusCode, axum::Json<RetentionStatus>), ApiError> {
@@ -316,7 +325,7 @@ pub(crate) async fn run(
 #[utoipa::path(post, path = "/admin/retention/acknowledgement", tag = "admin", security(("bearer" = [])),
     responses((status = 200, body = RetentionStatus), (status = "4XX", body = Problem)))]
 pub(crate) async fn acknowledge(
-    State(app): State<App>,
+    State(app): State<AdminState>,
     Admin(caller): Admin,
 ) -> Result<axum::Json<RetentionStatus>, ApiError> {
     app.act(caller, Action::Acknowledge(()).into()).await?;

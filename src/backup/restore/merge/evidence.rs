@@ -8,8 +8,10 @@ use holdfast_base::clock::now_ms;
 use holdfast_core::erasure::{self, progress::FormerIdentity};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
+use holdfast_core::machine::has_fifth_rules;
 use holdfast_core::retention::commands::PolicyChange;
 use holdfast_core::retention::coverage::Coverage;
+use holdfast_core::retention::lineage::{self, has_been_member};
 use holdfast_core::retention::row::{Preserved, Removal};
 use holdfast_core::retention::{evidence_in, holds, is_preserved, policy, scan};
 use holdfast_core::rows::{Channel, Message, Reference};
@@ -28,15 +30,13 @@ pub(super) struct Evidence {
     target: ChannelId,
     there: Coverage,
     here: Coverage,
-    /// Held people who were in the conversation only in the source. That keeps it covered.
+    /// Held people and former members who were in the conversation only in the source. That keeps it covered.
     pub(super) held_members: Vec<u64>,
+    /// The conversations whose imported history it holds only in the source.
+    pub(super) continues: Vec<u64>,
     pub(super) rows: Vec<Preserved>,
     /// The names of erased people, by their IDs.
     pub(super) identities: Vec<(u64, FormerIdentity)>,
-}
-
-fn has_been_member(view: &dyn View, channel: ChannelId, user: UserId) -> Result<bool> {
-    Ok(view.get(&Key::Member(channel, user))?.is_some() || view.get(&Key::HeldMember(channel, user))?.is_some())
 }
 
 impl Evidence {
@@ -53,7 +53,17 @@ impl Evidence {
             let periods = history.policies.of_lost((history.state, live), row)?;
             merged.put(Key::Policy(target.0), policy::immediate(&PolicyChange { target: target.0, periods }, 0))?;
         }
-        let held: BTreeSet<u64> = holds::active(live)?.iter().flat_map(|(_, hold)| hold.users.clone()).collect();
+        let mut held: BTreeSet<u64> = holds::active(live)?.iter().flat_map(|(_, hold)| hold.users.clone()).collect();
+        let (mut known, mut continues) = (Arc::unwrap_or_clone(lineage::of(live, target)?), Vec::new());
+        if has_fifth_rules(live)? {
+            for user in lineage::people(history.state, lost)? {
+                held.extend(history.state.get(&Key::Member(lost, UserId(user)))?.is_none().then_some(user));
+            }
+            continues
+                .extend(lineage::of(history.state, lost)?.continues.iter().filter(|id| !known.continues.contains(id)));
+            known.continues.extend(&continues);
+            merged.put(Key::Lineage(target), known)?;
+        }
         let mut held_members = Vec::new();
         for user in held.into_iter().map(UserId) {
             if has_been_member(history.state, lost, user)? && !has_been_member(live, target, user)? {
@@ -62,7 +72,7 @@ impl Evidence {
             }
         }
         let (there, here) = (Coverage::of(history.state, lost, now_ms())?, Coverage::of(&merged, target, now_ms())?);
-        Ok(Self { lost, target, there, here, held_members, rows: Vec::new(), identities: Vec::new() })
+        Ok(Self { lost, target, there, here, held_members, continues, rows: Vec::new(), identities: Vec::new() })
     }
 
     /// Offers all that the source has preserved.

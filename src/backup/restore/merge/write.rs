@@ -133,6 +133,9 @@ fn integration_created_ms(source: &dyn View, id: WebhookId) -> Result<u64> {
 }
 
 fn preserve(job: &Job<'_>, history: &History<'_>, channel: ChannelId, evidence: Evidence) -> Result<()> {
+    for continued in evidence.continues {
+        job.log(retention::Action::Continue(retention::Continuation { archive: channel.0, channel: continued }), &[])?;
+    }
     let mut batch = retention::Evidence { channel: channel.0, rows: Vec::new(), held_members: evidence.held_members };
     let flush = |batch: &mut retention::Evidence| {
         let full = std::mem::replace(batch, retention::Evidence { channel: channel.0, ..Default::default() });

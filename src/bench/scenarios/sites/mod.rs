@@ -38,7 +38,7 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
         let part = Box::pin(lag::measure(options, BENCH_SITE_LAG_RATE)).await?;
         figures.lag_p99_ms = part.p99_ms;
         report.add_part("lag", part);
-        vec![Case::SitesCompeting, Case::SitesLinked, Case::SitesCut, Case::Single]
+        vec![Case::SitesHeld, Case::SitesCompeting, Case::SitesLinked, Case::SitesCut, Case::Single]
     } else {
         options.carriers.iter().map(|carrier| carrier.feed_case()).chain([Case::Feed, Case::Single]).collect()
     };
@@ -94,7 +94,7 @@ async fn sends(options: &BenchOptions, case: Case, figures: &mut SiteFigures) ->
     let options = BenchOptions { program: program.clone(), ..options.clone() };
     let (mut run, mut peers) = (Run::start(&options).await?, Vec::new());
     let broker = brokers::start_feed(&run, case).await?;
-    if matches!(case, Case::SitesCompeting | Case::SitesLinked | Case::SitesCut) {
+    if matches!(case, Case::SitesHeld | Case::SitesCompeting | Case::SitesLinked | Case::SitesCut) {
         peer::init(&mut run).await?;
         for name in ["second", "third"] {
             peers.push(Peer::start(&run, name, case == Case::SitesLinked, None).await?);
@@ -106,6 +106,12 @@ async fn sends(options: &BenchOptions, case: Case, figures: &mut SiteFigures) ->
         peer.catch_up(&mut run, &peer.address).await?;
         if case == Case::SitesCut {
             peer.server.process().kill()?;
+        }
+    }
+    if case == Case::SitesHeld {
+        place_hold(&run, &watched).await?;
+        for peer in &mut peers {
+            peer.catch_up(&mut run, &peer.address).await?;
         }
     }
     let mut crew = Crew::open(&run.target, Latency::Answer, plans, &mut run.progress).await?;
@@ -124,6 +130,13 @@ async fn sends(options: &BenchOptions, case: Case, figures: &mut SiteFigures) ->
         Writes::counted(&crew.stats).with_verdict(&run.report),
     );
     Ok(run.report)
+}
+
+/// Puts one person of each conversation on hold.
+async fn place_hold(run: &Run<'_>, watched: &[Watched]) -> Result<(), BenchError> {
+    let users = Vec::from_iter(watched.iter().map(|one| one.reader.id.to_string()));
+    let hold = serde_json::json!({"name": "Benchmark", "user_ids": users});
+    run.target.http().await?.call(Call::post("/api/v1/admin/holds", Some(&run.target.admin), hold)).await.map(drop)
 }
 
 /// A first site that has stored many messages, with one peer.

@@ -38,6 +38,7 @@ pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportMessages) -> Ruled<()>
         }
         let (events, id) = (ctx.events.len(), ids.next().unwrap_or(entry_id));
         insert(ctx, place, id, message)?;
+        crate::retention::lineage::note_author(ctx, channel, UserId(message.sender))?;
         set_marks(ctx, channel, (place, id), message)?;
         let mut copy = None;
         if message.root > 0 {

@@ -52,8 +52,8 @@ pub(super) fn may_send(view: &dyn View, site: &Site, [from, to]: [u32; 2], name:
         return Ok(true);
     }
     match values::decode::<Preserved>(&cell.latest()).filter(|_| is_evidence(name)) {
-        Some(row) if !row.kind().is_change() && row.files.iter().all(crate::chat::files::is_whole) => {
-            branch::may_preserve(view, site, from, name.scope, row.author)
+        Some(row) if row.files.iter().all(crate::chat::files::is_whole) => {
+            branch::may_preserve(view, site, from, name.scope, &row)
         }
         _ => Ok(false),
     }

@@ -172,6 +172,7 @@ fn merge_evidence(ledger: &mut Ledger<'_, '_>, name: &Name, value: &[u8]) -> Rul
     if retention::state(ledger.view())?.is_none()
         || !Coverage::recent(ledger.view(), channel, ledger.ctx.now_ms)?.covers(&row)
     {
+        super::fills::note_gap(ledger.ctx)?;
         return Ok(None);
     }
     let name = evidence_name(channel, row.message);
@@ -188,6 +189,7 @@ fn merge_identity(ledger: &mut Ledger<'_, '_>, name: &Name, value: &[u8]) -> Rul
         return Ok(None);
     };
     if !erasure::evidence::retained(view, user, &new.channels, ledger.ctx.now_ms)?.is_any() {
+        super::fills::note_gap(ledger.ctx)?;
         return Ok(None);
     }
     progress.identity.get_or_insert(FormerIdentity { channels: Vec::new(), ..new.clone() });

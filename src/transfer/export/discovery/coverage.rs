@@ -7,9 +7,9 @@ use holdfast_core::compliance::discovery::DiscoveryTerms;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
-use holdfast_core::retention::holds;
 use holdfast_core::retention::policy::Chain;
 use holdfast_core::retention::row::Hold;
+use holdfast_core::retention::{floor, holds, lineage};
 use holdfast_core::rows::{Member, Reference};
 use holdfast_core::sites::name::{Kind, Name};
 use holdfast_core::sites::{self, Read, cells, extension, profile, retention, safe};
@@ -50,6 +50,16 @@ fn whole_since_ms(view: &dyn View, channel: ChannelId, hold: &Hold) -> Read<Opti
     Ok(times.into_iter().min())
 }
 
+/// Until when covered messages may be missing: after a restore or a rollback, and from an archive, which version 0.3 did not cover.
+fn last_gap_ms(view: &dyn View, channel: ChannelId) -> Read<u64> {
+    let restored_ms = match holdfast_core::retention::state(view)?.unwrap_or_default().restored_ms {
+        0 => view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| sites::unix_ms(row.id)),
+        at_ms => at_ms,
+    };
+    let is_archive = !lineage::of(view, channel)?.continues.is_empty();
+    Ok(restored_ms.max(if is_archive { floor::of(view, channel)?.before_ms } else { 0 }))
+}
+
 pub(super) fn of(view: &dyn View, channel: ChannelId, terms: &DiscoveryTerms, now_ms: u64) -> Read<Coverage> {
     let mut held = Vec::new();
     for (id, hold) in holds::active(view)? {
@@ -63,13 +73,15 @@ pub(super) fn of(view: &dyn View, channel: ChannelId, terms: &DiscoveryTerms, no
     let periods = chain.at(now_ms);
     let preserved_ms = chain.changed_ms().max(now_ms.saturating_sub(u64::from(periods.preserve_days) * DAY_MS));
     let preserved_ms = (periods.preserve_days > 0 && retention::sites_behind(view)?.is_empty()).then_some(preserved_ms);
+    let complete_from_ms = held_since_ms.into_iter().chain(preserved_ms).min();
+    let gap_ms = last_gap_ms(view, channel)?.min(now_ms);
     Ok(Coverage {
         channel: channel.to_string(),
         delete_after_days: periods.delete_after_days,
         preserve_days: periods.preserve_days,
         held_since_ms,
         expired_before_ms: None,
-        complete_from_ms: held_since_ms.into_iter().chain(preserved_ms).min(),
+        complete_from_ms: complete_from_ms.map(|ms| ms.max(gap_ms)),
     })
 }
 

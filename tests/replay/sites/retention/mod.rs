@@ -1,5 +1,6 @@
 //! Retention and holds at several sites: a seeded model, and a scenario for each rule that fails when the rule is broken.
 
+mod extensions;
 mod keeping;
 mod model;
 mod scenarios;

@@ -171,7 +171,7 @@ function Expiry({ status }: { status: Status }) {
     <Card
       title={t("compliance.retention.expiry")}
       note={t("compliance.retention.expiry_note")}
-      actions={canChange && !status.paused && start}
+      actions={canChange && (!status.paused || status.paused === "backup_target") && start}
     >
       <ErrorNote error={run.error} />
       <Facts
