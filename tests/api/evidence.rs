@@ -131,12 +131,18 @@ async fn previews_count_what_goes_together_with_a_pending_change() {
     server.command(&["retention", "set", &channel, "--preserve-for", "90"]).run().await.expect(0);
     let inherit = json!({"periods": null, "reason": "Closed"});
     let request = owner.api.put(&format!("/admin/retention/policies/{channel}"), inherit).await.json();
-    server.command(&["retention", "approve", request["approval"]["id"].as_str().unwrap()]).run().await.expect(0);
-
-    assert_eq!(owner.api.get(&format!("{hold}/release-preview")).await.expect(200)["records"], 1);
-    let shorter =
-        server.command(&["--json", "retention", "set", "channels", "--delete-after", "1", "--dry-run"]).run().await;
-    assert_eq!(shorter.json()["messages"], 1, "{shorter:?}");
+    let shorten = ["--json", "retention", "set", "channels", "--delete-after", "1", "--dry-run"];
+    for is_approved in [false, true] {
+        if is_approved {
+            server
+                .command(&["retention", "approve", request["approval"]["id"].as_str().unwrap()])
+                .run()
+                .await
+                .expect(0);
+        }
+        assert_eq!(owner.api.get(&format!("{hold}/release-preview")).await.expect(200)["records"], 1);
+        assert_eq!(server.command(&shorten).run().await.json()["messages"], 1);
+    }
     server.stop().await;
 }
 
@@ -146,15 +152,21 @@ async fn a_hold_with_days_keeps_all_of_a_message_that_was_changed_in_them() {
     let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
     let channel = owner.channel("public", &[]).await;
     let [edited, untouched] = [owner.say(&channel, "zqoriginal").await, owner.say(&channel, "zqoutside").await];
+    let poll = owner.poll(&channel, json!({"kind": "single", "options": ["zqoption", "no"]})).await;
     place(&owner, json!({"channel_ids": [channel], "from_ms": holdfast_base::clock::now_ms() + DAY_MS})).await;
     clock.set(2);
     owner.change(&edited, Some("zqedited")).await;
     owner.change(&untouched, None).await;
+    owner.vote(&poll, &[0]).await;
+    assert!(owner.api.delete(&format!("{poll}/vote")).await.status < 300);
     shorten(&server, "channels", 1).await;
     clock.set(12);
     expire(&server).await;
     let export = Counsel::new().await.obtain(&server, &owner, &[]).await;
-    assert_eq!(["zqoriginal", "zqedited", "zqoutside"].map(|word| export.contains(word)), [true, true, false]);
+    assert_eq!(
+        ["zqoriginal", "zqedited", "zqoption", "zqoutside"].map(|word| export.contains(word)),
+        [true, true, true, false]
+    );
     server.stop().await;
 }
 

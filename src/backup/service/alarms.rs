@@ -110,7 +110,7 @@ pub(super) fn alarms(facts: &Facts<'_>, now_ms: u64) -> Vec<Alarm> {
 /// Records that only the backups have.
 fn last_copy(
     target: &str,
-    SeenLoss { history, backup, records, holds, kind, is_old, is_encrypted }: &SeenLoss,
+    SeenLoss { history, backup, records, holds, kind, is_old, is_encrypted, .. }: &SeenLoss,
 ) -> Alarm {
     let (code, what) = match kind {
         LossKind::Lost => ("backup_last_copy", format!("has {records} records that this server lacks")),

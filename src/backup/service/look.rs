@@ -257,6 +257,7 @@ pub(super) struct SeenLoss {
     pub history: String,
     /// The newest of those backups.
     pub backup: String,
+    pub finished_ms: u64,
     pub is_encrypted: bool,
     pub records: u64,
     /// How many legal holds are among them.
@@ -322,6 +323,7 @@ impl Look {
             Some(SeenLoss {
                 history: history.id.clone(),
                 backup: backup.clone(),
+                finished_ms: contents.manifest(loss.last)?.finished_ms,
                 records: loss.records,
                 holds: survey.holds_lacking(loss),
                 kind: loss.kind,

@@ -9,7 +9,6 @@ use holdfast_core::rows::Reference;
 use holdfast_core::view::{ViewError, ViewExt as _};
 
 use super::BackupService;
-use super::look::Seen;
 use crate::BackupError;
 use crate::crypt::read_identities;
 use crate::repository::Place;
@@ -85,13 +84,8 @@ impl BackupService {
     pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
         let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
         let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        let is_lost =
-            |backup: &&Seen| look.losses.iter().any(|loss| loss.kind == LossKind::Lost && loss.backup == backup.name);
-        let is_new = look
-            .backups
-            .iter()
-            .filter(is_lost)
-            .any(|backup| (state.restored_ms..now_ms()).contains(&backup.finished_ms));
+        let mut lost = look.losses.iter().filter(|loss| loss.kind == LossKind::Lost);
+        let is_new = lost.any(|loss| (state.restored_ms..now_ms()).contains(&loss.finished_ms));
         if is_new && node.leads() && holdfast_core::machine::has_fifth_rules(node.projection())? {
             let command = Some(Action::Reinstate(Manifest::default()).into());
             // The next tick tries again.

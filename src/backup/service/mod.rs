@@ -530,6 +530,7 @@ impl BackupService {
             }
             self.note_lost_history(&target.name).await?;
         }
+        self.list_check()?;
         let taken = self.taken_elsewhere().await;
         while let Some((job, cancel)) = self.0.board.begin(now, &taken) {
             let service = self.clone();

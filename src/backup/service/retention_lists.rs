@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_core::keys::Key;
@@ -26,6 +27,8 @@ pub(super) struct Lists {
     current: Mutex<Option<Arc<RetentionList>>>,
     /// By target.
     attempts: Mutex<BTreeMap<String, Attempt>>,
+    /// The check of the targets' lists has been done once.
+    is_checked: AtomicBool,
 }
 
 struct Attempt {
@@ -42,13 +45,13 @@ struct Attempt {
     is_compared: bool,
 }
 
-/// Whether the state has been checked against a target's list since the server started. It may be a rolled-back copy.
+/// Whether the state has been checked against the targets' lists since the server started. It may be a rolled-back copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ListCheck {
-    /// No target could be read.
-    Failed,
-    /// One has been compared or has no list, or there are no targets.
+    /// Every target has been compared, or has no list of this history.
     Done,
+    /// A target could not be read, or is empty as an unmounted disk is.
+    Failed,
     /// A target has not been tried yet.
     Pending,
 }
@@ -174,14 +177,17 @@ impl BackupService {
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 (Some(attempt), _) if attempt.is_compared => ListCheck::Done,
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
-                (_, Some(look)) if look.error.is_some() => ListCheck::Failed,
+                (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
                 (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
                 _ => ListCheck::Pending,
             }
         };
         let settings = self.settings()?;
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
-        Ok(targets.map(of).max().unwrap_or(ListCheck::Done))
+        let check = targets.map(of).max().unwrap_or(ListCheck::Done);
+        // A target that is added later has no list of a history that this server has lost.
+        let is_final = check == ListCheck::Done && self.0.options.node.leads();
+        Ok(if self.0.lists.is_checked.fetch_or(is_final, Ordering::Relaxed) { ListCheck::Done } else { check })
     }
 
     fn role(&self) -> (u64, bool) {

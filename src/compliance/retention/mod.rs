@@ -51,11 +51,10 @@ pub fn pause(view: &dyn View, backups: &BackupService, now_ms: u64) -> Read<Opti
     Ok(clock::pause(view, now_ms)?.or(waits_for_target(view, backups)?.then_some(ExpiryPause::BackupTarget)))
 }
 
-/// Whether the daily run waits for a backup target that does not answer. An admin's request does not.
+/// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start.
 fn waits_for_target(view: &dyn View, backups: &BackupService) -> Read<bool> {
     let Some(state) = retention::state(view)? else { return Ok(false) };
-    let is_requested = state.run_ms == 0 && state.requested_ms >= backups.opened_ms();
-    Ok(!is_requested && backups.list_check()? == ListCheck::Failed)
+    Ok(state.requested_ms < backups.opened_ms() && backups.list_check()? == ListCheck::Failed)
 }
 
 fn task(view: &dyn View, now_ms: u64, may_run: bool) -> Read<Option<Task>> {

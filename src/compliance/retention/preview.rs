@@ -1,5 +1,9 @@
-//! What a change of a policy, or the release of a hold, would remove.
+//! What a change of a policy, or the release of a hold, would remove: by itself, or together with the other pending requests if
+//! that is more.
 
+use holdfast_core::compliance::approvals;
+use holdfast_core::compliance::row::ApprovalState;
+use holdfast_core::compliance::terms::Terms;
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::{DAY_MS, RETENTION_NOTICE_DAYS};
@@ -33,7 +37,7 @@ pub struct PolicyPreview {
 }
 
 /// The preserved evidence at this site that a change would discard. It has left the chat, so there is no other copy.
-#[derive(Debug, Default, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
 pub struct DiscardPreview {
     /// Versions of messages, and other records such as votes and joins.
     records: u64,
@@ -45,12 +49,38 @@ pub struct DiscardPreview {
     conversations: u64,
 }
 
+/// The state if the other pending requests are approved too. `None` if there are none beside that about `own`.
+fn with_requests(view: &dyn View, own: Key, now_ms: u64) -> Read<Option<Changes<'_>>> {
+    let (mut changed, mut has_any) = (Changes::new(view), false);
+    changed.scan_own_writes();
+    for request in approvals::latest(view)?.iter().filter(|row| row.state_at(now_ms) == ApprovalState::Pending) {
+        match request.terms {
+            Some(Terms::Retention(ref change)) if Key::Policy(change.target) != own => {
+                changed.put(Key::Policy(change.target), policy::immediate(change, now_ms))?;
+            }
+            Some(Terms::HoldRelease(id)) if Key::Hold(id) != own => {
+                let hold = view.row::<Hold>(Key::Hold(id))?.unwrap_or_default();
+                changed.put(Key::Hold(id), Hold { released: true, ..(*hold).clone() })?;
+            }
+            _ => continue,
+        }
+        has_any = true;
+    }
+    Ok(has_any.then_some(changed))
+}
+
 impl DiscardPreview {
     /// What the release of a hold would discard.
     ///
     /// # Errors
     /// A failing state.
-    pub fn of_release(view: &dyn View, (id, hold): (u64, Hold), now_ms: u64) -> Read<Self> {
+    pub fn of_release(view: &dyn View, hold: (u64, Hold), now_ms: u64) -> Read<Self> {
+        let requested = with_requests(view, Key::Hold(hold.0), now_ms)?;
+        let together = requested.map(|view| Self::of_release_alone(&view, hold.clone(), now_ms)).transpose()?;
+        Ok(Self::of_release_alone(view, hold, now_ms)?.max(together.unwrap_or_default()))
+    }
+
+    fn of_release_alone(view: &dyn View, (id, hold): (u64, Hold), now_ms: u64) -> Read<Self> {
         let mut changed = Changes::new(view);
         changed.scan_own_writes();
         changed.put(Key::Hold(id), Hold { released: true, ..hold })?;
@@ -94,6 +124,21 @@ impl PolicyPreview {
     /// # Errors
     /// A failing state.
     pub fn of(view: &dyn View, change: &PolicyChange, now_ms: u64) -> Read<Self> {
+        let alone = Self::alone(view, change, now_ms)?;
+        let Some(requested) = with_requests(view, Key::Policy(change.target), now_ms)?.filter(|_| alone.shorter) else {
+            return Ok(alone);
+        };
+        let (together, from_ms) = (Self::alone(&requested, change, now_ms)?, alone.from_ms);
+        let preserved = alone.preserved.max(together.preserved);
+        Ok(Self {
+            shorter: true,
+            from_ms,
+            preserved,
+            ..if together.messages > alone.messages { together } else { alone }
+        })
+    }
+
+    fn alone(view: &dyn View, change: &PolicyChange, now_ms: u64) -> Read<Self> {
         let shorter = policy::is_shorter(view, change, now_ms)?;
         let from_ms = now_ms + if shorter { u64::from(RETENTION_NOTICE_DAYS) * DAY_MS } else { 0 };
         let (mut preview, mut changed) = (Self { shorter, from_ms, ..Self::default() }, Changes::new(view));

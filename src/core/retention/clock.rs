@@ -25,7 +25,7 @@ pub enum ExpiryPause {
     SiteTooOld,
     /// Settings from another site are still arriving, and may include a hold.
     CatchingUp,
-    /// No backup target has answered since the server started. Its list may have holds that the data lacks.
+    /// A backup target has shown no backups since the server started. Its list may have holds that the data lacks.
     BackupTarget,
 }
 
@@ -47,7 +47,7 @@ impl ExpiryPause {
                 "Expiry is paused until the settings of all other sites have arrived. Check `holdfast site status`."
             }
             Self::BackupTarget => {
-                "Expiry is paused until a backup target has confirmed the legal holds. Repair the target. If the data is not from an older copy, `holdfast retention run` runs without it."
+                "Expiry is paused until every backup target has confirmed the legal holds. Connect the missing target. If the data is not from an older copy, `holdfast retention run` resumes expiry without it."
             }
         }
     }

@@ -103,6 +103,11 @@ impl Coverage {
         self.preserve_ms > 0 || self.holds.iter().any(|(hold, is_whole)| *is_whole || !hold.users.is_empty())
     }
 
+    /// Whether a hold begins on a day, and so may cover an older message for what happened to it later.
+    pub(super) fn has_dated_hold(&self) -> bool {
+        self.holds.iter().any(|(hold, _)| hold.from_ms > 0)
+    }
+
     /// Whether there is neither a hold nor a preservation period.
     #[must_use]
     pub fn is_empty(&self) -> bool {

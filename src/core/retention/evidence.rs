@@ -50,12 +50,24 @@ pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write],
         active.entry(message).and_modify(|ms: &mut u64| *ms = at_ms.max(*ms)).or_insert(at_ms);
     }
     for (channel, row) in found.into_iter().filter(|(_, row)| keeps_all || row.kind <= PreservedKind::Reaction.into()) {
-        let active_ms = active.get(&row.message).copied().unwrap_or(0);
-        if let Some(row) = coverages.of(&ctx.changes, channel)?.admit(row, active_ms) {
+        let (coverage, mut active_ms) =
+            (coverages.of(&ctx.changes, channel)?, active.get(&row.message).copied().unwrap_or(0));
+        if coverage.has_dated_hold() && !coverage.is_held(&row) {
+            active_ms = active_ms.max(last_preserved_ms(before, channel, row.message)?);
+        }
+        if let Some(row) = coverage.admit(row, active_ms) {
             store(ctx, channel, row, &|key| Ok(before.get(key)?.is_some()))?;
         }
     }
     Ok(())
+}
+
+/// When the newest of the preserved parts of a message was written.
+fn last_preserved_ms(view: &dyn View, channel: ChannelId, message: u64) -> Read<u64> {
+    scan::rows::<Preserved>(view, Preserved::usual_keys(channel, message)).try_fold(0, |last_ms, found| {
+        let row = found?.1;
+        Ok(if row.message == message { row.written_ms.max(row.active_ms).max(last_ms) } else { last_ms })
+    })
 }
 
 impl Search<'_> {

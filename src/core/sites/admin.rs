@@ -241,6 +241,9 @@ fn place(ledger: &mut Ledger<'_, '_>, Place { zone, ids }: &Place) -> Ruled<Json
             (exists || cells::exists(view, &name)?) && !conflicts::is_conversation(view, *id)?,
             RefusalCode::ChannelNotFound,
         )?;
+        for archive in zones::archives_beside(view, *id)? {
+            ledger.write(&Name::global(Kind::Placement, archive), values::json(zone))?;
+        }
         ledger.write(&name, values::json(zone))?;
     }
     Ok(json!({ "zone": zone, "ids": ids.iter().map(u64::to_string).collect::<Vec<_>>() }))

@@ -9,6 +9,7 @@ use super::row::{Holders, Site};
 use super::{Read, bit, cells, index, numbers, show, values};
 use crate::chat::Ruled;
 use crate::keys::Key;
+use crate::retention::{lineage, row::Lineage, scan};
 use crate::rows::Reference;
 use crate::view::{Direction, View, ViewExt};
 
@@ -75,11 +76,22 @@ pub(super) fn place_new(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Writ
     Ok(())
 }
 
+/// The channels that hold the imported history of one, and are in its zone.
+pub(super) fn archives_beside(view: &dyn View, channel: u64) -> Read<Vec<u64>> {
+    let zone = |id| cells::json::<String>(view, &Name::global(Kind::Placement, id));
+    let mut found = Vec::new();
+    for row in scan::by_id::<Lineage>(view, |id| Key::Lineage(crate::ids::ChannelId(id))) {
+        let (id, row) = row?;
+        found.extend((row.continues.contains(&channel) && zone(id)? == zone(channel)?).then_some(id));
+    }
+    Ok(found)
+}
+
 /// Places a new channel in the zone of the one whose imported history it holds.
 pub(super) fn place_archives(ledger: &mut Ledger<'_, '_>, writes: &[crate::view::Write]) -> Ruled<()> {
     for write in writes.iter().filter(|write| write.before.is_none()) {
         let Key::Channel(id) = write.key else { continue };
-        let Some(continued) = crate::retention::lineage::of(ledger.view(), id)?.continues.first().copied() else {
+        let Some(continued) = lineage::of(ledger.view(), id)?.continues.first().copied() else {
             continue;
         };
         let zone: String = cells::json(ledger.view(), &Name::global(Kind::Placement, continued))?;

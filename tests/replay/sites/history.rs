@@ -121,4 +121,7 @@ fn the_separate_history_of_a_channel_is_in_its_zone() {
     let archive = site.channel_id("archive");
     converge(&mut sites);
     assert_eq!(sites.each_ref().map(|site| site.channel(archive).is_some()), [true, true, false]);
+    sites[0].zone("far", 0b101, &[general]);
+    converge(&mut sites);
+    assert_eq!(sites.each_ref().map(|site| site.holds(archive)), [true, false, true]);
 }

@@ -35,6 +35,8 @@ async fn after_a_rollback_nothing_expires_before_the_hold_is_back_and_no_export_
     let away = office.place.path().join("away");
     office.server.stop().await;
     std::fs::rename(office.folder(), &away).unwrap();
+    // Only the mount point is left.
+    std::fs::create_dir(office.folder()).unwrap();
     copy(&office.place.path().join("image"), office.server.data());
     // A longer step would pause expiry by itself.
     for days in 1..=8 {
@@ -48,7 +50,7 @@ async fn after_a_rollback_nothing_expires_before_the_hold_is_back_and_no_export_
         .await;
         office.server.stop().await;
     }
-    std::fs::remove_dir_all(office.folder()).ok();
+    std::fs::remove_dir_all(office.folder()).unwrap();
     std::fs::rename(away, office.folder()).unwrap();
     let returned_ms = holdfast_base::clock::now_ms() + 8 * 86_400_000;
     office.server.start_again().await;
@@ -112,4 +114,20 @@ async fn a_hold_that_no_backup_has_is_missed_after_a_rollback() {
     run(&office.server, &place).await;
     office.back_up(false).await;
     assert_eq!(office.alarms().await, [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_export_is_not_called_complete_before_a_rollback_that_kept_its_hold() {
+    let mut office = Office::open().await;
+    run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+    office.snapshot(false).await;
+    let lost = office.owner.say(&office.channel, "lost").await;
+    office.back_up(false).await;
+    office.snapshot(true).await;
+    until("expiry pauses", async || {
+        (office.owner.api.get("/admin/retention").await.json()["paused"] == "restore").then_some(())
+    })
+    .await;
+    let export = crate::api::discovery::Counsel::new().await.obtain(&office.server, &office.owner, &[]).await;
+    assert!(export.records("coverage")[0]["complete_from_ms"].as_u64() > lost["created_ms"].as_u64());
 }

@@ -100,7 +100,7 @@ pub(crate) fn share(ctx: &mut Context<'_>) -> Read<()> {
     }
     let Some(site) = own(&ctx.changes)?.filter(|site| !site.indexing) else { return Ok(()) };
     for lane in [Lane::Control, Lane::Chat] {
-        let items = changed.iter().filter(|(of, _)| *of == lane).map(|(_, item)| item.clone());
+        let items = changed.iter().filter(|(of, _)| *of == lane).map(|(_, item)| *item);
         append(ctx, &site, lane, items.collect())?;
     }
     Ok(())

@@ -121,10 +121,11 @@ pub(super) fn locate(key: Key) -> Option<(u32, &'static Sort, u64, u64)> {
     Some((number, sort, scope, slot))
 }
 
+type IsNamed = fn(&Name) -> bool;
 type Show = fn(&mut Ledger<'_, '_>, &Name) -> Ruled<()>;
 
 /// The sorts from before extensions, which travel in the kinds of version 0.2: how to tell their cells, and how to set their rows.
-const OLDER_SORTS: [(fn(&Name) -> bool, Show); 6] = [
+const OLDER_SORTS: [(IsNamed, Show); 6] = [
     (|name| crate::sites::retention::key_of(name).is_some(), crate::sites::retention::show),
     (|name| name.scope == audit_copies::SCOPE, |ledger, name| Ok(audit_copies::show(ledger, name)?)),
     (votes::is_named, votes::show),
