@@ -88,6 +88,7 @@ impl Service {
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined, &options));
         let (admission, updates) = (admission(&options), updates(&options, (&node, &group, &backups)));
         let app = App::new(AppParts {
+            may_be_rolled_back: false.into(),
             phones: told.phones,
             directories: Directories::new(node.clone(), told.names.clone(), gossip.clone()),
             codes: Codes::new(&gossip),

@@ -185,3 +185,20 @@ async fn a_hold_covers_an_imported_channel_that_the_person_had_left() {
     assert!(Counsel::new().await.obtain(&server, &owner, &["--user", "ann"]).await.contains("zqquestion"));
     server.stop().await;
 }
+
+#[tokio::test]
+async fn a_later_hold_with_days_keeps_all_that_was_preserved_of_such_a_message() {
+    let clock = Clock::new();
+    let (mut server, owner) = Server::start_set_up(clock.options(Options::plain())).await;
+    let channel = owner.channel("public", &[]).await;
+    server.command(&["retention", "set", "channels", "--preserve-for", "5"]).run().await.expect(0);
+    let message = owner.say(&channel, "zqoriginal").await;
+    clock.set(2);
+    owner.change(&message, Some("zqedited")).await;
+    owner.api.delete_version(&format!("/channels/{channel}/messages/1"), 2).await;
+    place(&owner, json!({"channel_ids": [channel], "from_ms": holdfast_base::clock::now_ms() + DAY_MS})).await;
+    clock.set(20);
+    expire(&server).await;
+    assert!(Counsel::new().await.obtain(&server, &owner, &[]).await.contains("zqoriginal"));
+    server.stop().await;
+}

@@ -148,7 +148,7 @@ impl Facts {
                 super::outside::of_integrations(app)?,
                 super::outside::of_knowledge(app)?,
                 super::data::findings(app)?,
-                super::retention::findings(app.node.projection(), &app.backups, now_ms)?,
+                super::retention::findings(app, now_ms)?,
                 super::upkeep::findings(app, now_ms)?,
                 super::nodes::findings(&app.group),
                 crate::overview::sites::SitesStatus::of(app)?.alarms,

@@ -1,6 +1,5 @@
 //! The alarms of retention, legal holds and erasure.
 
-use holdfast_backup::service::BackupService;
 use holdfast_core::erasure;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::DAY_MS;
@@ -11,6 +10,7 @@ use holdfast_core::sites::{self, Read, eviction, extension};
 use holdfast_core::view::{View, ViewExt};
 
 use super::{Finding, FindingCode};
+use crate::AdminState;
 
 /// The job runs daily, so work is late after two days.
 const LATE_MS: u64 = 2 * DAY_MS;
@@ -55,11 +55,12 @@ fn not_replicated(view: &dyn View) -> Read<Option<Finding>> {
     Ok((!names.is_empty()).then(|| Finding::new(FindingCode::EvidenceNotReplicated, text).about(names)))
 }
 
-pub(super) fn findings(view: &dyn View, backups: &BackupService, now_ms: u64) -> Read<Vec<Finding>> {
+pub(super) fn findings(app: &AdminState, now_ms: u64) -> Read<Vec<Finding>> {
+    let view: &dyn View = app.node.projection();
     let mut found = Vec::from_iter(late_erasure(view, now_ms)?);
     let Some(state) = retention::state(view)? else { return Ok(found) };
     let is_late = state.run_ms.max(state.requested_ms) + LATE_MS < now_ms;
-    match holdfast_compliance::retention::pause(view, backups, now_ms)?
+    match holdfast_compliance::retention::pause(app, &app.backups, now_ms)?
         .filter(|pause| *pause != ExpiryPause::CatchingUp || is_late)
     {
         Some(pause) => {

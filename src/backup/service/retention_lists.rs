@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use holdfast_base::clock::now_ms;
 use holdfast_core::keys::Key;
 use holdfast_core::retention::{self, manifest};
 use holdfast_core::rows::{BackupTarget, Reference};
@@ -50,7 +51,7 @@ struct Attempt {
 pub enum ListCheck {
     /// Every target has been compared, or has no list of this history.
     Done,
-    /// A target could not be read, or is empty as an unmounted disk is.
+    /// A target does not answer, or lacks its backups as an unmounted disk does.
     Failed,
     /// A target has not been tried yet.
     Pending,
@@ -175,10 +176,13 @@ impl BackupService {
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
+                // A new backup on an unmounted disk hides the list that matters.
+                (_, Some(look)) if !look.vanished.is_empty() => ListCheck::Failed,
                 (Some(attempt), _) if attempt.is_compared => ListCheck::Done,
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
                 (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
                 (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
+                _ if now_ms().abs_diff(self.opened_ms()) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
                 _ => ListCheck::Pending,
             }
         };

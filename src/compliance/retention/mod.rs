@@ -3,6 +3,7 @@
 pub mod preview;
 
 use std::ops::RangeInclusive;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use holdfast_api::{ApiError, App};
@@ -47,8 +48,10 @@ pub fn next_task(view: &dyn View, now_ms: u64) -> Read<Option<Task>> {
 ///
 /// # Errors
 /// A failing state.
-pub fn pause(view: &dyn View, backups: &BackupService, now_ms: u64) -> Read<Option<ExpiryPause>> {
-    Ok(clock::pause(view, now_ms)?.or(waits_for_target(view, backups)?.then_some(ExpiryPause::BackupTarget)))
+pub fn pause(app: &App, backups: &BackupService, now_ms: u64) -> Read<Option<ExpiryPause>> {
+    let view = app.node.projection();
+    let waits = app.node.leads() && waits_for_target(view, backups)?;
+    Ok(clock::pause(view, now_ms)?.or(waits.then_some(ExpiryPause::BackupTarget)))
 }
 
 /// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start.
@@ -84,14 +87,10 @@ pub async fn run(app: &App, backups: &BackupService) {
             continue;
         }
         let view = app.node.projection();
-        let next = || {
-            let may_run = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
-            match next_task(view, now_ms())? {
-                Some(Task::Run) if !may_run()? => task(view, now_ms(), false),
-                next => Ok(next),
-            }
-        };
-        let outcome = match next() {
+        let is_checked = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
+        let may_run = is_checked().unwrap_or(false);
+        app.may_be_rolled_back.store(!may_run, Ordering::Relaxed);
+        let outcome = match task(view, now_ms(), may_run) {
             Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
             Ok(Some(task)) => perform(app, task).await,
             Ok(None) | Err(_) => Ok(()),

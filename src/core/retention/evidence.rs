@@ -63,7 +63,7 @@ pub(super) fn follow(ctx: &mut Context<'_>, before: &dyn View, writes: &[Write],
 }
 
 /// When the newest of the preserved parts of a message was written.
-fn last_preserved_ms(view: &dyn View, channel: ChannelId, message: u64) -> Read<u64> {
+pub(super) fn last_preserved_ms(view: &dyn View, channel: ChannelId, message: u64) -> Read<u64> {
     scan::rows::<Preserved>(view, Preserved::usual_keys(channel, message)).try_fold(0, |last_ms, found| {
         let row = found?.1;
         Ok(if row.message == message { row.written_ms.max(row.active_ms).max(last_ms) } else { last_ms })

@@ -8,6 +8,7 @@ use prost::Message as _;
 
 use super::commands::Evidence;
 use super::coverage::Coverage;
+use super::evidence::last_preserved_ms;
 use super::row::{EarlyExpiry, Preserved, PreservedKind};
 use super::{clock, note_removal, removals, update_state};
 use crate::chat::{Context, Ruled, files};
@@ -188,6 +189,15 @@ pub(super) fn discard(ctx: &mut Context<'_>, keys: &[Key]) -> Ruled<()> {
         if let (Key::Preserved(channel, _), Some(Value::Preserved(row))) = (*key, ctx.changes.get(key)?)
             && !coverages.of(&ctx.changes, channel)?.covers(&row)
         {
+            // A hold that was placed later may cover another part of its message.
+            let coverage = coverages.of(&ctx.changes, channel)?;
+            if coverage.has_dated_hold()
+                && let Some(held) =
+                    coverage.admit((*row).clone(), last_preserved_ms(&ctx.changes, channel, row.message)?)
+            {
+                ctx.changes.put(*key, held)?;
+                continue;
+            }
             row.files.iter().try_for_each(|file| files::let_go(ctx, file))?;
             ctx.changes.delete(*key)?;
             *counts.entry(channel).or_default() += 1;

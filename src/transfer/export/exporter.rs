@@ -23,7 +23,7 @@ use super::output::{Output, io_error, unnamed_file};
 use super::{ExportResult, provenance, signing_key};
 
 pub(super) struct Exporter<'a> {
-    app: &'a App,
+    pub(super) app: &'a App,
     pub(super) view: &'a dyn View,
     pub(super) job: &'a Job,
     pub(super) scope: ExportScope,

@@ -48,6 +48,11 @@ async fn after_a_rollback_nothing_expires_before_the_hold_is_back_and_no_export_
             (is_verified && status["paused"] == "backup_target").then_some(())
         })
         .await;
+        if days == 8 {
+            run(&office.server, "backup now").await;
+            let owner = office.sign_in(&office.server).await;
+            assert_eq!(owner.api.get("/admin/retention").await.expect(200)["paused"], "backup_target");
+        }
         office.server.stop().await;
     }
     std::fs::remove_dir_all(office.folder()).unwrap();

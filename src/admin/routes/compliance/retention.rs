@@ -182,7 +182,7 @@ impl RetentionStatus {
         let view: &dyn View = app.node.projection();
         let (now_ms, own, outdated) = (now_ms(), sites::own(view)?.unwrap_or_default(), profile::outdated_sites(view)?);
         // First, so that the counts below are complete if nothing is running.
-        let paused = pause(view, &app.backups, now_ms)?;
+        let paused = pause(app, &app.backups, now_ms)?;
         let running = match next_task(view, now_ms)? {
             Some(Task::Run) => paused.is_none(),
             task => matches!(task, Some(Task::Purge | Task::Collect)),

@@ -13,6 +13,7 @@ mod wording;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use holdfast_api::ApiError;
 use holdfast_archive::model::{Coverage, EarlierValue};
@@ -159,7 +160,8 @@ impl<'a> Exporter<'a> {
         if !has_messages && !is_whole {
             return Ok(None);
         }
-        let coverage = Coverage { expired_before_ms, ..coverage::of(view, id, &terms, now_ms())? };
+        let mut coverage = Coverage { expired_before_ms, ..coverage::of(view, id, &terms, now_ms())? };
+        coverage.complete_from_ms.take_if(|_| self.app.may_be_rolled_back.load(Ordering::Relaxed));
         let values = self.earlier_values(id, changes)?;
         let Discovery { wording, pages, earlier_values, .. } = self.discovery()?;
         let body = html::conversation(wording, channel, &coverage, &values, &history::memberships(view, id)?)?;
