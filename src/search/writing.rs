@@ -13,6 +13,7 @@ use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt};
 use holdfast_store::oplog::{LogPosition, LogReader};
 use tantivy::indexer::{IndexWriterOptions, UserOperation};
+use tantivy::query::TermSetQuery;
 use tantivy::schema::Value as _;
 use tantivy::{IndexWriter, TantivyDocument};
 
@@ -112,12 +113,13 @@ impl Writing {
         files: &Attachments,
     ) -> Result<(), SearchError> {
         let changes = Vec::from_iter(changes.iter().filter(|change| change.at > self.at.log_index));
-        for chunk in changes.chunks(SEARCH_READ_CHANGES) {
+        let runs = changes.chunk_by(|one, next| one.purged.is_some() == next.purged.is_some());
+        for chunk in runs.flat_map(|run| run.chunks(SEARCH_READ_CHANGES)) {
+            if chunk[0].purged.is_some() {
+                self.purge(chunk)?;
+                continue;
+            }
             for (change, rows) in chunk.iter().zip(changed::read(view, chunk)?) {
-                if let Some(id) = change.purged {
-                    self.batch.push(UserOperation::Delete(self.opened.fields.id_term(id)));
-                    continue;
-                }
                 let Some((row, own)) = rows else { continue };
                 if !change.is_new {
                     self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
@@ -128,6 +130,15 @@ impl Writing {
             }
         }
         self.submit()
+    }
+
+    /// Deletes purged messages with one query. Until the commit, tantivy keeps over 1 KiB for each term that is deleted by itself.
+    fn purge(&mut self, changes: &[&Change]) -> Result<(), SearchError> {
+        self.submit()?;
+        let terms = changes.iter().filter_map(|change| change.purged).map(|id| self.opened.fields.id_term(id));
+        self.writer.delete_query(Box::new(TermSetQuery::new(terms)))?;
+        self.is_changed = true;
+        Ok(())
     }
 
     /// Takes messages whose files were read since.

@@ -83,10 +83,9 @@ impl Service {
         let ((told, derived), site) = (told(&options, hub, (cluster, blobs.clone()))?, options.dir.identity().site);
         let (node, report) = start_node(&options.dir, &pair, told.clone()).await?;
         let ((runtime, group), socket) = (pair.with_node(node.clone()).map_err(failed)?, options.dir.admin_socket());
-        let backups = open_backups(&options, (&node, &group), blobs.clone())?;
+        let (backups, admission) = (open_backups(&options, (&node, &group), blobs.clone())?, admission(&options));
         let (pair_thread, gossip) = (start_pair(runtime, &node, lone).await?, Gossip::new(&group));
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined, &options));
-        let (admission, updates) = (admission(&options), updates(&options, (&node, &group, &backups)));
         let app = App::new(AppParts {
             may_be_rolled_back: false.into(),
             phones: told.phones,
@@ -118,7 +117,7 @@ impl Service {
             stopping: CancellationToken::new(),
         });
         let app = AdminState::new(AdminParts {
-            updates,
+            updates: updates(&options, (&app.node, &app.group, &backups)),
             mailer: Mailer::default(),
             sites: holdfast_sites::Sites::new(app.node.clone(), app.files.clone(), app.hub.clone(), app.gossip.clone()),
             assistants: holdfast_assistants::Assistants::new(app.clone()),
