@@ -9,6 +9,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use bytes::Bytes;
 use holdfast_base::clock::now_ms;
+use holdfast_core::chat::readers::commands::{Action, ReaderCommand};
 use holdfast_core::command::{Actor, AuditEvent, Command, Envelope, FailedSignIns, NoteAudit};
 use holdfast_core::refusal::RefusalCode;
 use holdfast_services::actions::Caller;
@@ -38,6 +39,7 @@ pub struct AuditNotes {
     failed: Mutex<Sum>,
     locked_out: Mutex<Sum>,
     waiting: Mutex<VecDeque<Envelope>>,
+    pub(crate) disclosures: crate::disclosures::Recent,
 }
 
 impl AuditNotes {
@@ -142,7 +144,9 @@ async fn propose(app: &App, envelope: &Envelope) -> bool {
 /// Takes a record of the other node, which has proven by its certificate that it is one.
 pub async fn take_from_peer(State(app): State<App>, body: Bytes) -> Result<StatusCode, ApiError> {
     let envelope = Envelope::read(&body).map_err(|error| ApiError::invalid_body(error.to_string()))?;
-    if !matches!(envelope.command, Some(Command::NoteAudit(_) | Command::UseFactor(_))) {
+    let is_disclosure =
+        matches!(envelope.command, Some(Command::Readers(ReaderCommand { action: Some(Action::Disclose(_)), .. })));
+    if !is_disclosure && !matches!(envelope.command, Some(Command::NoteAudit(_) | Command::UseFactor(_))) {
         return Err(ApiError::forbidden());
     }
     Ok(if propose(&app, &envelope).await { StatusCode::NO_CONTENT } else { StatusCode::CONFLICT })

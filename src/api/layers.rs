@@ -19,6 +19,7 @@ use tracing::Instrument as _;
 use super::admin_access::second_person;
 use super::consistency::{self, Consistency};
 use super::cors::{allow_origin, origin_allowed};
+use super::file_access::FileRequest;
 use super::pass_through::Interrupted;
 use super::{ApiError, App, AtMachine, peer_forwarding, routes};
 use crate::limits;
@@ -61,6 +62,7 @@ async fn observed(app: &App, rules: RouteRules, id: String, request: Request, ne
     let span = tracing::debug_span!("request", id, %method, route);
     let started = Instant::now();
     let allowed = origin_allowed(app, &request);
+    let file = FileRequest::of(&route, &request);
     let answered = answer(app, rules, request, next).instrument(span).await;
     let mut response = match answered.extensions().get::<ApiError>() {
         Some(error) => error.clone().with_request_id(id.clone()).with_nodes(&app.face).into_response(),
@@ -86,6 +88,9 @@ async fn observed(app: &App, rules: RouteRules, id: String, request: Request, ne
         tracing::debug!(id, %method, route, status, seconds, "request");
     }
     routes::attachments::uploads::add_protocol_headers(&route, &mut response);
+    if let Some(file) = file {
+        response = file.finish(app, response);
+    }
     let headers = response.headers_mut();
     // What the other node answered has the id under which its log tells more.
     headers.entry(REQUEST_ID).or_insert(HeaderValue::from_str(&id).unwrap_or(HeaderValue::from_static("-")));

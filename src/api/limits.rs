@@ -152,3 +152,6 @@ pub const FORM_OPTIONS_MAX: usize = 50;
 pub const FORM_VALUE_CHARS_MAX: usize = 1_000;
 /// Presses that a bot gets at once, each with its message.
 pub const PRESSES_LISTED_MAX: usize = 50;
+
+/// After how many seconds the same disclosure to the same session is audited again.
+pub const DISCLOSURE_REPEAT_SECONDS: u64 = 3_600;

@@ -158,7 +158,7 @@ fn with_headers(mut response: Response, served: &Served<'_>, tag: &str) -> Respo
     put(&mut response, header::CONTENT_DISPOSITION, &disposition(way, &ascii, served.name));
     put(&mut response, header::ACCEPT_RANGES, "bytes");
     put(&mut response, header::ETAG, tag);
-    // The address names the content, so it never changes. Proxies must not keep what only some may read.
+    // The address names the content, so it never changes. Proxies must not keep it, and `file_access` says when browsers may.
     put(&mut response, header::CACHE_CONTROL, "private, max-age=31536000, immutable");
     put(
         &mut response,

@@ -151,5 +151,5 @@ fn describe(hold: &Value) -> String {
         };
         rows.push(vec![format!("  site {}", text(&site["name"])), since]);
     }
-    format!("{}\n{}", text(&hold["name"]), table(&rows))
+    format!("{}\n{}", super::output::inline(text(&hold["name"])), table(&rows))
 }

@@ -4,6 +4,7 @@
 use std::fmt;
 use std::io::{self, Write};
 
+use holdfast_core::text::is_direction_mark;
 use serde::Serialize;
 use serde_json::json;
 
@@ -70,9 +71,9 @@ impl Output {
     pub fn show<T: Serialize>(&self, value: &T, text: &str) -> Result<(), CliError> {
         if self.json {
             let line = serde_json::to_string_pretty(value).map_err(CliError::failed)?;
-            return self.raw(&format!("{line}\n"));
+            return self.raw(&format!("{}\n", printable(&line)));
         }
-        self.raw(&format!("{}\n", text.trim_end()))
+        self.raw(&format!("{}\n", printable(text.trim_end())))
     }
 
     /// Prints `text` as it is. A reader that went away (`| head`) is not an error.
@@ -87,7 +88,7 @@ impl Output {
     /// Prints one line; false when the reader went away.
     pub fn line(&self, text: &str) -> Result<bool, CliError> {
         let mut out = io::stdout().lock();
-        match out.write_all(text.as_bytes()).and_then(|()| out.write_all(b"\n")) {
+        match out.write_all(printable(text).as_bytes()).and_then(|()| out.write_all(b"\n")) {
             Ok(()) => Ok(true),
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(false),
             Err(error) => Err(CliError::failed(error)),
@@ -113,9 +114,29 @@ impl Output {
     }
 }
 
+/// Escapes what could move the cursor or reorder a line. Inside a JSON string, the escapes stand for the same characters.
+fn printable(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    let mut rest = text.chars().peekable();
+    while let Some(c) = rest.next() {
+        let is_layout = matches!(c, '\n' | '\t') || c == '\r' && rest.peek() == Some(&'\n');
+        if c.is_control() && !is_layout || is_direction_mark(c) {
+            plain.push_str(&format!("\\u{:04x}", u32::from(c)));
+        } else {
+            plain.push(c);
+        }
+    }
+    plain
+}
+
+/// A user's text within one of our lines: it cannot begin another.
+pub(super) fn inline(text: &str) -> String {
+    text.replace(['\n', '\r', '\t', '\u{2028}', '\u{2029}'], " ")
+}
+
 /// Writes a line to standard error. Where that cannot be written, say a file on a full disk, the work goes on without.
 pub(super) fn complain(line: &dyn fmt::Display) {
-    let _ = writeln!(io::stderr(), "{line}");
+    let _ = writeln!(io::stderr(), "{}", printable(&line.to_string()));
 }
 
 /// How far long work has come, on standard error: at most twice a second on a terminal, every five seconds elsewhere.
@@ -167,7 +188,7 @@ pub(super) fn table(rows: &[Vec<String>]) -> String {
     for row in rows {
         let mut line = String::new();
         for (cell, column_width) in row.iter().zip(&widths) {
-            line.push_str(cell);
+            line.push_str(&inline(cell));
             line.extend(std::iter::repeat_n(' ', column_width + 2 - width(cell)));
         }
         text.push_str(line.trim_end());
@@ -192,6 +213,14 @@ mod tests {
             rows.iter().map(|row| row.iter().map(|cell| (*cell).to_owned()).collect()).collect();
         assert_eq!(table(&rows), "name   role\nlilei  owner\n韩梅梅    member\n");
         assert_eq!(table(&[]), "");
+    }
+
+    #[test]
+    fn text_cannot_control_the_terminal_or_begin_a_row() {
+        let hostile = "a\x1b[8m\r\u{9b}\u{202e}b";
+        assert_eq!(printable(&format!("{hostile}\r\n\t中")), "a\\u001b[8m\\u000d\\u009b\\u202eb\r\n\t中");
+        assert_eq!(serde_json::from_str::<String>(&printable(&json!(hostile).to_string())).unwrap(), hostile);
+        assert_eq!(table(&[vec!["a\nb".to_owned(), "c".to_owned()]]), "a b  c\n");
     }
 
     #[test]

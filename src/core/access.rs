@@ -218,6 +218,8 @@ pub fn entry_with(
     let seat = Seat::of(channel, role, member.as_deref());
     let mut own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, membership));
     let channel = pictures::shown(view, channel, &head)?;
+    let mut may = May::from(seat);
+    may.add &= may.manage || !channel.only_managers_add;
     // The stored read marks follow only after the last imported message.
     if let Some(own) = own.as_mut().filter(|_| channel.importing) {
         own.read_seq = head.last_seq;
@@ -227,7 +229,7 @@ pub fn entry_with(
         ChannelEntry {
             channel,
             member: own,
-            may: seat.into(),
+            may,
             mention_seqs: Vec::new(),
             deleted_seqs: Vec::new(),
             own_seqs: Vec::new(),
@@ -365,6 +367,46 @@ pub fn is_known_to_admins(view: &(impl View + ?Sized), channel: &rows::Channel) 
     }
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(channel.id)))?;
     Ok(head.is_some_and(|head| head.members > 0) && !is_managed(view, channel)?)
+}
+
+/// Who looks at a page that may name conversations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Viewer {
+    /// Any admin or auditor, or another system: the text is the same for all.
+    Staff,
+    /// One user.
+    User(UserId),
+    /// The operator at the machine, who can read the data directory.
+    Operator,
+}
+
+/// Whether a viewer may learn a conversation's name, people and size. Each exception is a
+/// [`Disclosure`](super::chat::readers::commands::Disclosure), and is audited.
+///
+/// # Errors
+/// A failing state.
+pub fn may_know(view: &(impl View + ?Sized), id: ChannelId, viewer: Viewer) -> Result<bool, ViewError> {
+    let Some(channel) = view.row::<rows::Channel>(Key::Channel(id))? else { return Ok(viewer == Viewer::Operator) };
+    Ok(match viewer {
+        Viewer::Staff => is_open(channel.kind()),
+        Viewer::User(user) => {
+            let role = view.row::<rows::User>(Key::User(user))?.map_or(Role::Guest, |row| row.role());
+            Seat::find(view, &channel, (user, role))?.see().is_ok()
+        }
+        Viewer::Operator => true,
+    })
+}
+
+/// A channel's row, if [`may_know`] allows it.
+///
+/// # Errors
+/// A failing state.
+pub fn known_channel(
+    view: &(impl View + ?Sized),
+    id: ChannelId,
+    viewer: Viewer,
+) -> Result<Option<Arc<rows::Channel>>, ViewError> {
+    if may_know(view, id, viewer)? { view.row(Key::Channel(id)) } else { Ok(None) }
 }
 
 /// A channel that exists.

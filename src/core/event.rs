@@ -132,6 +132,10 @@ pub struct Channel {
     /// The lowest `seq`; everything below it has expired. Absent: 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_seq: Option<u64>,
+    /// Only its managers may add people. Absent: all members may.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub only_managers_add: bool,
 }
 
 impl Channel {
@@ -158,6 +162,7 @@ impl Channel {
             picture,
             group: row.is_group().then(|| Group::of(row)),
             slow_seconds: 0,
+            only_managers_add: false,
             desk_id: None,
             importing: false,
             first_seq: None,

@@ -359,3 +359,8 @@ pub const CALL_JOINED_MAX: usize = 120;
 pub const CALL_DECLINED_MAX: usize = 50;
 /// How long a call of another site is listed if its end does not arrive, in milliseconds.
 pub const CALL_LISTED_MS_MAX: u64 = 86_400_000;
+
+/// The readers that a line about a change of readers names. It counts the others.
+pub const READER_CHANGE_LISTED_MAX: usize = 200;
+/// For how long further changes by the same user extend that line, in milliseconds. A bulk change takes several commands.
+pub const READER_CHANGE_MS: u64 = 5 * 60_000;

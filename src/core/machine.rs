@@ -9,8 +9,8 @@ use prost::Message as _;
 use super::chat::{
     Context, Reply, Ruled, audit_log, bots, cards, channels, checklist, contents, copies, directories, factors, files,
     groups, habits, hearing, history, imports, invites, links, messages, notices, outgoing, pictures, pins, planned,
-    reactions, reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions, threads,
-    users, webhooks, welcome,
+    reactions, readers, reports, restores, saved, sessions, settings, sidebar, slash, slow_mode, statuses, suspensions,
+    threads, users, webhooks, welcome,
 };
 use super::command::{
     Actor, Command, Envelope, EpochRecord, NotePair, PairEvent, PayloadError, RULES, StateHashRecord,
@@ -155,6 +155,7 @@ impl Machine {
         let ruled = ruled.and_then(|reply| if is_merge { Ok(reply) } else { hearing::hear(&mut ctx).map(|()| reply) });
         let ruled =
             ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?));
+        let ruled = ruled.and_then(|reply| readers::changes::observe(&mut ctx, command).map(|()| reply));
         match ruled.and_then(|reply| Ok(indexes::update(&mut ctx.changes, view).map(|()| reply)?)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),
@@ -238,6 +239,7 @@ impl Machine {
             Command::SetSlowMode(c) => slow_mode::set(ctx, *c),
             Command::AllowReplies(c) => super::chat::announcements::allow_replies(ctx, *c),
             Command::UserGroup(c) => super::chat::user_groups::run(ctx, c),
+            Command::Readers(c) => readers::run(ctx, *c),
             Command::SetOutgoing(c) => outgoing::set(ctx, c),
             Command::NoteDeliveries(c) => hearing::note(ctx, c),
             Command::SetSlash(c) => slash::set(ctx, c),

@@ -13,6 +13,7 @@ use prost::Message as _;
 
 use super::assistants::row::{AiSettings, AiUsage, Assistant, AwayReply, Case, KeywordReplies, Question};
 use super::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel, Importing};
+use super::chat::readers::row::{Newcomer, ReaderChange};
 use super::chat::user_groups::row::{GroupLink, MemberRule, UserGroup};
 use super::compliance::row::{Approval, ExportKey};
 use super::erasure::progress::{ErasureProgress, ErasureScan};
@@ -38,7 +39,7 @@ use super::rows::{LastSent, Report, RestoreChecklist, Suspension, Syslog};
 #[cfg(any(test, feature = "test-support"))]
 use super::rows::{Probe, ProbeV1};
 use super::scrub::row::{NodeScrub, Scrub};
-use super::security::row::{AssignedDuty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules};
+use super::security::row::{AssignedDuty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules, TicketRules};
 use super::sites::row::{
     AwaitedFile, ExtensionFill, JournalRow, SignOut, Site, SiteCell, SiteDrill, SiteIndexing, SiteKeys, SitePeer,
     SiteScope,
@@ -61,8 +62,9 @@ use super::voice_calls::row::{CallSettings, LiveCall};
 ///   assistants, help desks and automatic replies.
 /// - 5: copies of audit records, zone exits and the upgrade of a site; votes; button presses; the reach of bots; keywords; closed conversations;
 ///   the indexes of threads, mentions, files and cases.
-/// - 6: the lineage of conversations; early expiry; counts of removals; the fills of extensions. The fifth rules, which no older
-///   version accepts in a log, also write newer kinds of evidence and journal items.
+/// - 6: the lineage of conversations; early expiry; counts of removals; the fills of extensions; changes of readers; the restriction
+///   of adding; chosen passwords; the rules of session tickets. The fifth rules, which no older version
+///   accepts in a log, also write newer kinds of evidence and journal items.
 pub const FORMAT: u32 = 6;
 
 /// What every state and snapshot of this program asks for. It becomes [`FORMAT`] when a row of a kind that was there can hold
@@ -442,6 +444,12 @@ records! {
     85 SuspendedFrom(user: UserId, channel: ChannelId) => Reference, Small, "suspended_from", since 3;
     /// When somebody last wrote in a channel with slow mode.
     86 LastSent(channel: ChannelId, user: UserId) => LastSent = 1, Small, "last_sent", since 3;
+    /// The changes of who can read a private channel, numbered from 1.
+    87 ReaderChange(channel: ChannelId, number: u64) => ReaderChange = 1, Long, "reader_changes", since 6;
+    /// A user was added to a private channel, and has not opened it.
+    88 Newcomer(user: UserId, channel: ChannelId) => Newcomer = 1, Small, "newcomers", since 6;
+    /// How often a channel's restriction of adding people was switched. It is on at odd numbers.
+    89 AddingSwitches(channel: ChannelId) => Reference, Small, "adding_switches", since 6;
     /// Where outgoing webhooks and slash commands may lead; absent: nowhere.
     90 AddressRules => AddressRules = 1, Long, "address_rules", since 3;
     /// An outgoing webhook by id.
@@ -466,6 +474,10 @@ records! {
     103 Factor(user: UserId) => Factor = 1, Long, "second_factors", since 3;
     /// Who has to have one; absent: nobody.
     104 FactorRules => FactorRules = 1, Small, "second_factor_rules", since 3;
+    /// The admin who chose a password for an account.
+    105 ChosenPassword(user: UserId) => Reference, Small, "chosen_passwords", since 6;
+    /// Which session tickets are valid; absent: all.
+    106 TicketRules => TicketRules = 1, Small, "ticket_rules", since 6;
     /// Whether and how phones are notified; absent: not.
     110 PhoneRules => PhoneRules = 1, Small, "phone_rules", since 3;
     /// Whether and how mail is sent; absent: not.

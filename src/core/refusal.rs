@@ -289,6 +289,8 @@ refusal_codes! {
     ApprovalClosed = "approval_closed", 409, "This request has already been decided, used or withdrawn, or has expired.";
     /// The account has been erased.
     UserErased = "user_erased", 409, "This account has been erased and cannot be changed.";
+    /// The channel allows only its managers to add people.
+    OnlyManagersAdd = "only_managers_add", 403, "Only the managers of this channel can add people.";
     /// One account may control both the requester and the approver.
     ApproverNotIndependent = "approver_not_independent", 403, "The approver must be independent of the requester. If either account was changed or an admin was removed in the last 7 days, make a new request after that time.";
     /// One admin has made too many requests.

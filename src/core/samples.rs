@@ -21,6 +21,7 @@ pub fn every_row() -> Vec<Sample> {
         crate::sites::samples::rows(),
         crate::chat::user_groups::samples::rows(),
         crate::chat::history::samples::rows(),
+        crate::chat::readers::samples::rows(),
         crate::feed::samples::rows(),
         crate::security::samples::rows(),
         crate::compliance::samples::rows(),

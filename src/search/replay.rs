@@ -88,7 +88,7 @@ fn touched(entry: &Entry) -> Touched {
             | C::UpdateWelcome(_) | C::UpdateFileRules(_) | C::SetPicture(_) | C::NoteUpdate(_) | C::UpdatePair(_) | C::NotePair(_) | C::UpdateBackups(_)
             | C::NoteBackup(_) | C::NoteRestore(_) | C::DismissRestoreTask(_) | C::NoteAudit(_) | C::UpdateSyslog(_) | C::NoteSyslog(_) | C::Compliance(_) | C::Scrub(_) | C::Feed(_)
             | C::App(_) | C::OpenBot(_) | C::SetBotReach(_) | C::PressButton(_) | C::RaiseRules(_) | C::BuildIndexes(_) | C::UpdateCluster(_)
-            | C::OpenThread(_) | C::FollowThread(_) | C::AllowReplies(_) | C::UserGroup(_) | C::Security(_) | C::VoiceCall(_)
+            | C::OpenThread(_) | C::FollowThread(_) | C::AllowReplies(_) | C::UserGroup(_) | C::Readers(_) | C::Security(_) | C::VoiceCall(_)
             | C::UpdateCard(_) | C::UpdateCardRules(_) | C::SetStatus(_)
             | C::ArrangeSidebar(_) | C::MarkUnread(_) | C::SaveDraft(_) | C::Plan(_) | C::EndPlan(_)
             | C::ScheduleMessage(_) | C::UpdatePlan(_)

@@ -405,3 +405,10 @@ pub const SITE_FILE_WAIT_MS: u64 = 3_000;
 pub(crate) const APPROVAL_MAIL_POLL_SECONDS: u64 = 3;
 /// The pause after such an email was not taken.
 pub(crate) const APPROVAL_MAIL_RETRY_SECONDS: u64 = 300;
+
+/// How long a ticket for one file is valid, in milliseconds.
+pub const OBJECT_TICKET_MS: u64 = 5 * 60_000;
+/// How far the clock of the node that issued such a ticket may be ahead, in milliseconds. No ticket lasts ten minutes.
+pub const CLOCK_SKEW_OF_TICKETS_MS: u64 = 4 * 60_000;
+/// How long a browser can resume a download that began with such a ticket, in milliseconds.
+pub const RESUME_KEY_MS: u64 = 24 * 3_600_000;

@@ -226,6 +226,7 @@ impl Crowd {
             [Command::DecideReport(c)] if step.a & 3 > 0 => super::decency::decider(c.report, view),
             [Command::CloseReport(c)] if step.a & 3 > 0 => super::decency::reporter(c.report, view),
             [Command::AllowReplies(c)] if step.a & 3 > 0 => super::decency::manager(c.channel, view),
+            [Command::Readers(c)] if step.a & 3 > 0 => super::decency::manager(c.target, view),
             [Command::SuspendMember(c)] if step.a & 3 > 0 => super::decency::manager(c.channel, view),
             _ => None,
         };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast::core::chat::readers::commands::Action as ReaderAction;
 use holdfast::core::command::{
     Actor, AllowReplies, CloseReport, Command, DecideReport, ReportMessage, SetSlowMode, SuspendMember,
 };
@@ -35,6 +36,7 @@ pub(crate) fn command(step: Step, (channel, seq): (u64, u64), (user, view): (u64
             let channel = news.filter(|_| step.c & 64 == 0).map_or(channel, |row| row.id);
             Command::AllowReplies(AllowReplies { channel, allowed: step.c & 48 > 0 })
         }
+        5 if step.c & 48 == 48 => ReaderAction::RestrictAdding(step.c & 3 > 0).on(channel),
         5 => Command::SetSlowMode(SetSlowMode { channel, seconds: u32::from(step.c % 4) * 60 }),
         _ => {
             // Mostly somebody who is there.
@@ -113,6 +115,10 @@ pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
                 assert!(view.get(&Key::Bot(*id)).unwrap().is_some());
                 expected.insert(*key, row.id);
             }
+            (Key::AddingSwitches(_) | Key::ChosenPassword(_), Value::Reference(row)) => {
+                drop(expected.insert(*key, row.id))
+            }
+            (Key::Newcomer(user, channel), _) => assert!(view.get(&Key::Member(*channel, *user)).unwrap().is_some()),
             (Key::RepliesAllowed(id), _) => {
                 let channel = view.row::<rows::Channel>(Key::Channel(*id)).unwrap().unwrap();
                 assert_eq!(channel.kind(), rows::ChannelKind::Announcement);

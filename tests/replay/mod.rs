@@ -25,6 +25,7 @@ mod outgoing;
 mod payloads;
 mod polls;
 mod properties;
+mod readers;
 mod retention;
 mod safety;
 mod scheduled;

@@ -190,6 +190,7 @@ fn decency_samples() -> Vec<Command> {
         holdfast::core::assistants::samples::commands().remove(0).1,
         Command::OpenBot(holdfast::core::command::OpenBot { user: ID, open: true }),
         Command::AllowReplies(holdfast::core::command::AllowReplies { channel: ID, allowed: true }),
+        holdfast::core::chat::readers::commands::Action::RestrictAdding(true).on(ID),
     ]
 }
 

@@ -160,6 +160,7 @@ impl Watched {
             Command::SuspendMember(c) => hides(&mut c.channel, &hidden_channel),
             Command::SetSlowMode(c) => hides(&mut c.channel, &hidden_channel),
             Command::AllowReplies(c) => hides(&mut c.channel, &hidden_channel),
+            Command::Readers(c) => hides(&mut c.target, &hidden_channel),
             Command::UpdateCard(c) => hides(&mut c.user, &hidden_user),
             Command::CreateWebhook(c) => hides(&mut c.channel, &hidden_channel),
             Command::SetDirectory(c) => {

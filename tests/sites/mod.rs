@@ -12,6 +12,7 @@ mod gateways;
 mod history_import;
 mod large;
 mod office;
+mod readers;
 mod rebuild;
 mod retention;
 mod risk;

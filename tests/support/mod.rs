@@ -26,6 +26,7 @@ mod polls;
 pub(crate) mod positions;
 pub(crate) mod raft;
 pub(crate) mod random;
+pub(crate) mod readers;
 pub(crate) mod receiver;
 pub(crate) mod residue;
 pub(crate) mod retention;

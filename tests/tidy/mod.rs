@@ -19,8 +19,8 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Files and functions that are longer, with how long they may be.
 const LONGER: &[(&str, usize)] = &[
     // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 196),
-    ("src/core/machine.rs:rule", 115),
+    ("src/core/command/facts.rs:facts", 197),
+    ("src/core/machine.rs:rule", 116),
     ("src/core/samples.rs:samples", 135),
     ("src/store/projection/tests/measure.rs:measure", 81),
 ];

@@ -224,7 +224,19 @@ const ACTS: Known = &[
             "history.import_finish",
         ],
     ),
-    ("0.4", &["history.merge", "history.merge_finish", "retention.acknowledge", "retention.run"]),
+    (
+        "0.4",
+        &[
+            "channel.disclose",
+            "channel.restrict_adding",
+            "history.merge",
+            "history.merge_finish",
+            "retention.acknowledge",
+            "retention.run",
+            "session_tickets.end",
+            "session_tickets.update",
+        ],
+    ),
 ];
 
 /// Acts that have a name although nothing writes them yet.

@@ -132,9 +132,7 @@ pub(super) fn of_integrations(app: &App) -> Result<Vec<Finding>, ViewError> {
     let all = Key::Webhook(WebhookId(0))..=Key::Webhook(WebhookId(u64::MAX));
     for (_, webhook) in view.rows::<rows::Webhook>(all, Direction::Up, usize::MAX)? {
         let id = ChannelId(webhook.channel);
-        let is_open = view
-            .row::<rows::Channel>(Key::Channel(id))?
-            .is_some_and(|row| access::is_open(row.kind()) && !row.archived);
+        let is_open = access::known_channel(view, id, access::Viewer::Staff)?.is_some_and(|row| !row.archived);
         if is_open && !webhook.token_hash.is_empty() && !sponsors::has_access(view, webhook.creator, id)? {
             names.push(webhook.name.clone());
         }

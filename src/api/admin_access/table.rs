@@ -82,6 +82,7 @@ const ROUTES: &[(&str, Class)] = &[
     ("/admin/retention/policies/{target}/preview", Common),
     ("/admin/scrub", Normal(Compliance)),
     ("/admin/second-factor", Sensitive(Security)),
+    ("/admin/session-tickets", Normal(Security)),
     ("/admin/sign-in", Sensitive(Security)),
     ("/admin/sign-in/locks", Normal(Security)),
     ("/admin/sites", Overview(System)),

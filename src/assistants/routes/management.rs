@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Auditor, IfMatch, Json, Place};
 use holdfast_api::page::List;
 use holdfast_api::{ApiError, App, Problem, expect_reply};
-use holdfast_core::access::is_open;
+use holdfast_core::access::{Viewer, known_channel};
 use holdfast_core::assistants::accounts::{self, Account};
 use holdfast_core::assistants::commands::{Action, SaveAssistant};
 use holdfast_core::assistants::row::{Assistant, Desk, Hours, KeywordRule, NamedChannel};
@@ -14,9 +14,7 @@ use holdfast_core::chat::Reply;
 use holdfast_core::chat::forms::{display_name, username};
 use holdfast_core::command::Command;
 use holdfast_core::ids::{ChannelId, UserId};
-use holdfast_core::keys::Key;
-use holdfast_core::rows;
-use holdfast_core::view::{View, ViewError, ViewExt as _};
+use holdfast_core::view::{View, ViewError};
 use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -185,11 +183,8 @@ impl DeskUpdate {
 }
 
 fn visible_name(view: &dyn View, id: ChannelId, reader: UserId) -> Result<Option<String>, ViewError> {
-    let is_member = view.get(&Key::Member(id, reader))?.is_some();
-    Ok(view
-        .row::<rows::Channel>(Key::Channel(id))?
-        .filter(|row| is_member || is_open(row.kind()))
-        .map(|row| row.name.clone()))
+    let viewer = if reader.0 == 0 { Viewer::Staff } else { Viewer::User(reader) };
+    Ok(known_channel(view, id, viewer)?.map(|row| row.name.clone()))
 }
 
 pub(super) fn describe_channels(

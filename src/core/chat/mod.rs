@@ -36,6 +36,7 @@ pub mod pins;
 pub mod planned;
 pub mod polls;
 pub mod reactions;
+pub mod readers;
 pub mod receipt_requests;
 pub mod receipts;
 pub mod reports;
@@ -197,6 +198,11 @@ impl Context<'_> {
     /// Refuses a feature of version 0.3 until its rules are in force.
     pub(crate) fn require_fourth_rules(&self) -> Ruled<()> {
         if crate::machine::has_fourth_rules(&self.changes)? { Ok(()) } else { Err(RefusalCode::UpgradePending.into()) }
+    }
+
+    /// The same for the fifth rules.
+    pub(crate) fn require_fifth_rules(&self) -> Ruled<()> {
+        if crate::machine::has_fifth_rules(&self.changes)? { Ok(()) } else { Err(RefusalCode::UpgradePending.into()) }
     }
 
     /// Whether a reply can be pinned or marked as unread. Older rules refuse both, and so would a standby that runs them.

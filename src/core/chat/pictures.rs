@@ -58,7 +58,9 @@ pub fn shown(
         return Ok(event::Channel { name: groups::title(view, row)?, ..shown });
     }
     let desk_id = crate::assistants::cases::get(view, shown.id)?.map(|case| UserId(case.desk));
-    slow_mode::tell(view, row, event::Channel { desk_id, ..shown })
+    let only_managers_add =
+        row.kind() != rows::ChannelKind::Direct && super::readers::is_adding_restricted(view, shown.id)?;
+    slow_mode::tell(view, row, event::Channel { desk_id, only_managers_add, ..shown })
 }
 
 /// Chooses a picture, or takes it away.

@@ -256,6 +256,7 @@ impl Command {
             Self::SetSlowMode(SetSlowMode { channel, seconds: _ }) => facts("set_slow_mode", 4, Late::Gone).at(*channel),
             Self::AllowReplies(c) => chat::announcements::commands::allow_replies(c),
             Self::UserGroup(c) => c.facts(),
+            Self::Readers(c) => c.facts(),
             Self::SetOutgoing(c) => chat::outgoing::commands::set_outgoing(c),
             Self::NoteDeliveries(c) => chat::outgoing::commands::note_deliveries(c),
             Self::SetSlash(c) => chat::outgoing::commands::set_slash(c),

@@ -110,7 +110,8 @@ fn remove_expired(view: &dyn View, submit: &mut Submit<'_>) -> Ruled<()> {
         sweep(view, scan::streams(view, channel).map(|stream| stream.map(quotes)), submit)?;
         trim(view, channel, submit)?;
         let threads = Key::ThreadAt(channel, 0)..=Key::ThreadAt(channel, u64::MAX);
-        sweep(view, [Ok(threads), Ok(Key::SiteCell(scope, 0)..=Key::SiteCell(scope, u64::MAX))], submit)?;
+        let lines = Key::ReaderChange(channel, 0)..=Key::ReaderChange(channel, u64::MAX);
+        sweep(view, [Ok(threads), Ok(lines), Ok(Key::SiteCell(scope, 0)..=Key::SiteCell(scope, u64::MAX))], submit)?;
         submit(Action::Finish(finish))?;
     }
     Ok(())

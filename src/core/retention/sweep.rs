@@ -48,6 +48,9 @@ pub(super) fn is_due(view: &dyn View, key: Key, value: &Value) -> Ruled<bool> {
         (_, Value::SiteCell(row)) => expiry::is_removable(view, row)?,
         (Key::Draft(_, stream), _) => eviction::has_started(view, floor::channel_of(view, stream)?.0)?,
         (_, Value::Conflict(row)) => has_removed_text(view, row)?,
+        (Key::ReaderChange(channel, _), Value::ReaderChange(row)) => {
+            row.at_ms < floor::of(view, channel)?.before_ms || eviction::has_started(view, channel.0)?
+        }
         (Key::ThreadAt(..), Value::Reference(thread)) => {
             let thread = ChannelId(thread.id);
             stub_of(view, key, value)?.is_some() && floor::first_seq(view, thread)? > head(view, thread)?.last_seq

@@ -8,7 +8,7 @@ use crate::command::{Actor, Command, Envelope};
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct SecurityCommand {
     /// What to do.
-    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "Action", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
     pub action: Option<Action>,
 }
 
@@ -33,6 +33,12 @@ pub enum Action {
     /// Unlock an account.
     #[prost(fixed64, tag = "6")]
     Unlock(u64),
+    /// Turn session tickets on or off.
+    #[prost(bool, tag = "11")]
+    AllowTickets(bool),
+    /// End all session tickets.
+    #[prost(message, tag = "12")]
+    EndTickets(()),
     /// Count a wrong password or code for an account.
     #[prost(fixed64, tag = "7")]
     CountFailure(u64),
@@ -83,6 +89,10 @@ impl Action {
 impl SecurityCommand {
     pub(crate) const fn facts(&self) -> Facts {
         let late = match &self.action {
+            Some(Action::AllowTickets(false) | Action::EndTickets(())) => return facts("security", 7, Late::Gone),
+            Some(Action::AllowTickets(true)) => {
+                return facts("security", 7, Late::Overruled("session tickets stay off if the active node says so"));
+            }
             Some(Action::UseApproval(_) | Action::CountFailure(_) | Action::NoteActivity(_)) => Late::Gone,
             None
             | Some(

@@ -11,6 +11,7 @@ pub mod row;
 pub mod rules;
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) mod samples;
+pub mod tickets;
 pub mod unused;
 
 use crate::chat::{Context, Reply, Ruled, apps};
@@ -33,6 +34,8 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &SecurityCommand) -> Ruled<Rep
         Action::ReopenApproval(id) => admin_requests::reopen(ctx, *id)?,
         Action::UpdateRules(new) => rules::update(ctx, new)?,
         Action::Unlock(user) => locks::unlock(ctx, UserId(*user))?,
+        Action::AllowTickets(allowed) => tickets::reset(ctx, Some(*allowed))?,
+        Action::EndTickets(()) => tickets::reset(ctx, None)?,
         _ if !ctx.actor.is_system() => return Err(RefusalCode::Forbidden.into()),
         Action::CountFailure(user) => locks::count_failure(ctx, UserId(*user))?,
         Action::NoteActivity(session) => idle::note_activity(ctx, SessionId(*session))?,

@@ -117,3 +117,14 @@ pub struct AdminRequest {
     #[prost(string, tag = "3")]
     pub body: String,
 }
+
+/// Which session tickets are valid.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct TicketRules {
+    /// When all earlier tickets were ended, in Unix milliseconds; 0: never. It is part of each later ticket's key.
+    #[prost(uint64, tag = "1")]
+    pub ended_ms: u64,
+    /// How often they were turned off or on. They are off at odd numbers.
+    #[prost(uint64, tag = "2")]
+    pub switches: u64,
+}

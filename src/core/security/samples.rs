@@ -1,6 +1,6 @@
 //! One row of each kind.
 
-use super::row::{AssignedDuty, Duty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules};
+use super::row::{AssignedDuty, Duty, PasswordHistory, SignInFailures, SignInPeriods, SignInRules, TicketRules};
 use crate::ids::{SessionId, UserId};
 use crate::keys::Key;
 use crate::rows::{Reference, Secret};
@@ -21,5 +21,7 @@ pub(crate) fn rows() -> Vec<Sample> {
         ("session_activity", Key::SessionActivity(SessionId(9)), time()),
         ("last_use", Key::LastUse(user), time()),
         ("owner_sign_in", Key::OwnerSignIn(user), time()),
+        ("chosen_password", Key::ChosenPassword(user), Reference { id: 7 }.into()),
+        ("ticket_rules", Key::TicketRules, TicketRules { ended_ms: 20, switches: 1 }.into()),
     ]
 }

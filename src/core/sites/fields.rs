@@ -71,7 +71,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         K::Planned(..) | K::PlanContent(..) => Shared(&[C::Plan]),
         K::Report(_) | K::OwnReport(..) => Shared(&[C::ReportClosed, C::Report]),
 
-        K::Preserved(..) | K::HeldMember(..) | K::Lineage(_) | K::ErasureProgress(_)
+        K::Preserved(..) | K::HeldMember(..) | K::Lineage(_) | K::ErasureProgress(_) | K::AddingSwitches(_) | K::ChosenPassword(_) | K::TicketRules
         | K::ImportSource(_) | K::ImportedAccount(_) | K::ImportedChannel(_) => Sharing::Extension,
 
         K::Username(_) | K::SessionToken(_) | K::UserSession(..) | K::ChannelName(_) | K::DirectPair(..) | K::GroupOf(_)
@@ -98,7 +98,7 @@ pub(super) const fn sharing(key: &Key) -> Sharing {
         | K::Earlier(..) | K::Draft(..) | K::LastSent(..) | K::Delivery(_) | K::Hearing | K::Heard(..) | K::Mailed(_)
         | K::LastRestore | K::FilePurge | K::SyslogDelivered | K::Rollout | K::SiteKeys | K::SiteIndexing | K::Journal(..) | K::Scrub | K::NodeScrub(_)
         | K::SiteDrill(_) | K::FeedRow(..) | K::FeedEvent(..) | K::FeedOriginal(..) | K::LastReply(..) | K::Question(..)
-        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision => Local(Drill::NotNeeded),
+        | K::NewestQuestion | K::AiUsage(_) | K::GroupsRevision | K::ReaderChange(..) | K::Newcomer(..) => Local(Drill::NotNeeded),
         #[cfg(any(test, feature = "test-support"))]
         K::Probe(_) => Local(Drill::NotNeeded),
     }

@@ -320,7 +320,7 @@ impl<'a> Reader<'a> {
             };
             for found in scan::values(self.view, first..=(sort.key)(scope, u64::MAX).unwrap_or(first)) {
                 let (key, row) = found?;
-                let slot = if matches!(key, Key::Lineage(_)) { 0 } else { key.rank() as u64 };
+                let slot = super::extension::locate(key).map_or(0, |(.., slot)| slot);
                 self.cursor = Cursor { slot, ..start };
                 if self.room == 0 {
                     return Ok(false);

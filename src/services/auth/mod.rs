@@ -2,6 +2,7 @@
 
 pub mod codes;
 mod common_passwords;
+pub mod file_keys;
 pub mod names;
 pub mod passwords;
 pub mod send_limit;
@@ -11,6 +12,7 @@ pub mod shares;
 pub mod sign_in_limit;
 pub mod tries;
 
+pub use file_keys::{by_ticket, ticket};
 pub(crate) use sessions::AuthError;
 pub(crate) use sessions::signed_in;
-pub use sessions::{Identity, authenticate, by_ticket, ticket};
+pub use sessions::{Identity, authenticate};

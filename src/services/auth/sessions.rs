@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use data_encoding::HEXLOWER;
 use holdfast_base::tokens::{TokenKind, check_token_form, token_hash};
 use holdfast_core::chat::bots::{NEVER_MS, with_rights};
 use holdfast_core::chat::factors;
@@ -83,39 +82,4 @@ pub(crate) fn signed_in(view: &impl View, id: SessionId, now_ms: u64) -> Result<
         Arc::make_mut(&mut user).must_change_password = true;
     }
     Ok(Identity { needs_factor: factors::is_needed(view, &user)?, user: with_rights(view, user)?, session })
-}
-
-/// The BLAKE3 key-derivation context of tickets. Changing it would end those that are in use.
-const TICKET_CONTEXT: &str = "holdfast 2026-12 file ticket";
-
-/// A ticket of a session: it reads files, and nothing else. Browsers load pictures and films by addresses, which carry no token; the
-/// ticket stands in them. Both nodes of a pair know it, and it ends with the session.
-#[must_use]
-pub fn ticket(session: &rows::Session) -> String {
-    format!("{:x}-{}", session.id, HEXLOWER.encode(&seal(session)))
-}
-
-fn seal(session: &rows::Session) -> [u8; 32] {
-    blake3::derive_key(TICKET_CONTEXT, &session.token_hash)
-}
-
-/// Finds the session of a ticket.
-///
-/// # Errors
-/// [`AuthError`].
-pub fn by_ticket(view: &impl View, ticket: &str, now_ms: u64) -> Result<Identity, AuthError> {
-    let (id, sealed) = ticket.split_once('-').ok_or(AuthError::Unauthenticated)?;
-    let id = u64::from_str_radix(id, 16).map_err(|_| AuthError::Unauthenticated)?;
-    let sealed: [u8; 32] = HEXLOWER
-        .decode(sealed.as_bytes())
-        .ok()
-        .and_then(|bytes| bytes.try_into().ok())
-        .ok_or(AuthError::Unauthenticated)?;
-    let identity = signed_in(view, SessionId(id), now_ms)?;
-    // Hashes compare in constant time.
-    if blake3::Hash::from(sealed) == blake3::Hash::from(seal(&identity.session)) {
-        Ok(identity)
-    } else {
-        Err(AuthError::Unauthenticated)
-    }
 }

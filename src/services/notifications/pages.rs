@@ -5,9 +5,12 @@ use std::cmp::Reverse;
 
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::tasks::forward_panic;
+use holdfast_core::chat::readers::{changes, row::Newcomer};
 use holdfast_core::event::Root;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::indexes::threads::Selection;
+use holdfast_core::keys::Key;
+use holdfast_core::retention::scan;
 use holdfast_core::view::{View, ViewError};
 use holdfast_store::node::Node;
 use serde::Serialize;
@@ -15,7 +18,7 @@ use utoipa::ToSchema;
 
 use super::rule::{Facts, Stream, Subscription};
 use super::waiting::{Note, Source, Sources, is_in_quiet_hours};
-use crate::limits::{NOTIFICATION_CHARS_MAX, NOTIFICATIONS_LISTED_MAX};
+use crate::limits::{NOTICE_AGE_MS_MAX, NOTIFICATION_CHARS_MAX, NOTIFICATIONS_LISTED_MAX};
 use crate::realtime::{Change, Hub, Notification, Reason};
 
 fn shown(view: &dyn View, note: &Note) -> Result<Notification, ViewError> {
@@ -32,6 +35,23 @@ fn shown(view: &dyn View, note: &Note) -> Result<Notification, ViewError> {
         file: files.files.first().map(|file| file.name.clone()),
         at_ms: note.arrived_ms(),
     })
+}
+
+/// The notification of a user's addition to a private channel, while it waits.
+fn addition(view: &dyn View, user: UserId, id: ChannelId) -> Result<Option<Notification>, ViewError> {
+    let row = changes::unseen_addition(view, user, id)?.filter(|row| row.at_ms + NOTICE_AGE_MS_MAX > now_ms());
+    Ok(row.map(|row| Notification {
+        id: id.to_string(),
+        reason: Reason::Added,
+        channel_id: id,
+        seq: 0,
+        root: None,
+        copy_seq: None,
+        sender_id: UserId(row.actor),
+        body: String::new(),
+        file: None,
+        at_ms: row.at_ms,
+    }))
 }
 
 /// What waits for a user.
@@ -53,7 +73,14 @@ pub fn list(view: &dyn View, hub: &Hub, user: UserId) -> Result<Notifications, V
     notes.sort_by_key(|note| (matches!(note.reason, Reason::Direct | Reason::Channel), Reverse(note.mark())));
     notes.truncate(NOTIFICATIONS_LISTED_MAX);
     notes.sort_by_key(|note| Reverse(note.mark()));
-    let items = notes.iter().map(|note| shown(view, note)).collect::<Result<_, _>>()?;
+    let mut items: Vec<_> = notes.iter().map(|note| shown(view, note)).collect::<Result<_, _>>()?;
+    for found in scan::by_id::<Newcomer>(view, |id| Key::Newcomer(user, ChannelId(id))) {
+        if let Some(item) =
+            addition(view, user, ChannelId(found?.0))?.filter(|_| items.len() < NOTIFICATIONS_LISTED_MAX)
+        {
+            items.insert(items.partition_point(|other| other.at_ms > item.at_ms), item);
+        }
+    }
     Ok(Notifications { items, quiet: is_in_quiet_hours(view, user, now_ms)? })
 }
 
@@ -84,6 +111,12 @@ fn announce(view: &dyn View, hub: &Hub, change: Change) -> Result<(), ViewError>
             user,
             Note::find(view, hub, user, (Source::Stream(id), seq))?.filter(|note| note.reason == Reason::Keyword),
         ),
+        Change::Added { user, id } => {
+            if let Some(item) = addition(view, user, id)? {
+                hub.notify(user, item, is_in_quiet_hours(view, user, now_ms())?);
+            }
+            Ok(())
+        }
         Change::Message { id, seq } => {
             let Some((stream, message)) = Stream::find(view, id)?.zip(Facts::of(view, hub, id, seq)?) else {
                 return Ok(());

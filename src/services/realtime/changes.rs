@@ -2,6 +2,7 @@
 
 use holdfast_core::event::Event;
 use holdfast_core::ids::{ChannelId, UserId};
+use holdfast_core::rows::ChannelKind;
 
 use crate::limits::NOTIFICATION_QUEUE_MAX;
 
@@ -14,6 +15,8 @@ pub(crate) enum Change {
     Followed { user: UserId, id: ChannelId, seq: u64 },
     /// A reminder is due, or a scheduled message was refused.
     Plan { user: UserId, id: u64, at_ms: u64 },
+    /// A user has become a member of a private channel.
+    Added { user: UserId, id: ChannelId },
 }
 
 impl Change {
@@ -33,6 +36,9 @@ impl Change {
             }
             Event::FollowingUpdated { user, thread_id, read_seq: Some(read), quiet: true } => {
                 Some(Self::Followed { user: *user, id: *thread_id, seq: read + 1 })
+            }
+            Event::ChannelCreated { user, entry } if entry.channel.kind == ChannelKind::Private => {
+                Some(Self::Added { user: *user, id: entry.channel.id })
             }
             _ => None,
         }

@@ -26,6 +26,8 @@ pub enum Reason {
     Reminder,
     /// A scheduled message could not be sent.
     Unsent,
+    /// The user was added to a private channel. Only pages get this; `sender_id` is 0 if no person did it.
+    Added,
 }
 
 /// Something that waits for a user.

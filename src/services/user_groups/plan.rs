@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_core::access::is_open;
 use holdfast_core::chat::user_groups::{commands::Match, member_rules, row::MemberRule};
-use holdfast_core::chat::{links, suspensions};
+use holdfast_core::chat::{links, suspensions, users};
 use holdfast_core::ids::{ChannelId, UserId, first_id_at};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, CardField};
@@ -21,7 +21,9 @@ pub struct Plan {
     pub admit: Vec<Match>,
     /// Those of them who join the channel.
     pub joining: Vec<UserId>,
-    /// People who put themselves into a source of a private channel. A manager has to approve them.
+    /// Those of them who join a private channel only because a manager is adding their source, and so sees them.
+    pub previewed: Vec<Match>,
+    /// People who put themselves into a source of a private channel, or whose password an admin chose. A manager has to approve them.
     pub unverified: Vec<Match>,
     /// People who no longer match.
     pub leaving: Vec<UserId>,
@@ -43,6 +45,7 @@ pub fn plan(
 ) -> Result<Plan, ViewError> {
     let (inside, matched) = (insiders(view, channel)?, member_rules::matched(view, ChannelId(channel.id))?);
     let wanted: BTreeSet<UserId> = sources.iter().flat_map(|source| source.people.iter().copied()).collect();
+    let saved = view.row::<MemberRule>(Key::MemberRule(ChannelId(channel.id)))?.unwrap_or_default();
     let mut plan = Plan::default();
     for user in wanted.iter().copied() {
         let own: Vec<&Source> = sources.iter().filter(|source| source.people.contains(&user)).collect();
@@ -57,8 +60,12 @@ pub fn plan(
         }
         let Some(found) = own.first().map(|source| Match { user: user.0, source: source.id }) else { continue };
         let mut is_allowed = !joins || is_open(channel.kind());
-        for source in own {
-            is_allowed = is_allowed || source.vouches_for(view, user)?;
+        if !is_allowed {
+            let is_chosen = users::has_chosen_password(view, user)?;
+            for source in own.iter().filter(|source| !is_chosen || !source.is_in(&saved)) {
+                is_allowed = is_allowed || source.vouches_for(view, user)?;
+            }
+            plan.previewed.extend((is_allowed && is_chosen).then_some(found));
         }
         if is_allowed {
             plan.admit.push(found);

@@ -36,6 +36,15 @@ impl Source {
         Self { id, digest: digest(&(&kind, &people)), kind, people }
     }
 
+    /// Whether a rule names it.
+    pub(super) fn is_in(&self, rule: &MemberRule) -> bool {
+        if let SourceKind::Department(path) = &self.kind {
+            rule.departments.contains(path)
+        } else {
+            rule.groups.contains(&self.id)
+        }
+    }
+
     /// Whether somebody else has put a user there.
     pub(super) fn vouches_for(&self, view: &dyn View, user: UserId) -> Result<bool, ViewError> {
         Ok(match &self.kind {

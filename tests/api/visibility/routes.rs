@@ -51,6 +51,11 @@ pub(super) const ROUTES: &[(&str, Access)] = &[
     ("/me/unread", SignedIn),
     ("/commands", SignedIn),
     ("/files/ticket", SignedIn),
+    ("/files/object-ticket", SignedIn),
+    ("/files/cookie", SignedIn),
+    ("/files/clear-cache", Anyone),
+    ("/admin/session-tickets", Auditors),
+    ("/channels/{channel_id}/reader-changes", Insiders { has_secrets: false }),
     ("/files/usage", SignedIn),
     ("/exports/current", SignedIn),
     ("/admin/erasures", Admins),
@@ -251,6 +256,7 @@ pub(super) fn address(world: &World, route: &str) -> String {
     }
     match route {
         "/search" => format!("{path}?q={SECRET}"),
+        "/files/object-ticket" => format!("{path}?path=/api/v1/phones/app"),
         "/linked" => format!("{path}?at={0}-1,{0}-1-1,{1}-1,{2}-1", world.channel, world.direct, world.group),
         _ => path,
     }

@@ -1983,6 +1983,25 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/admin/session-tickets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether session tickets are allowed, and when they were last ended. */
+        get: operations["get_session_ticket_rules"];
+        /** Turns session tickets off or on. A change ends all earlier ones. */
+        put: operations["set_session_ticket_rules"];
+        post?: never;
+        /** Ends all session tickets. Nobody is signed out, and clients can ask for a new one. */
+        delete: operations["end_session_tickets"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/admin/sign-in": {
         parameters: {
             query?: never;
@@ -3029,6 +3048,40 @@ export interface paths {
         patch: operations["update_channel"];
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/added-notification": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Ends the notification that you were added to a channel. Reading a later message there ends it too. */
+        delete: operations["acknowledge_addition"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/channels/{channel_id}/adding": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Allows only managers to add people and bots to a channel, or all members again. For the channel's managers. */
+        put: operations["restrict_adding"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/ai": {
         parameters: {
             query?: never;
@@ -3815,6 +3868,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/channels/{channel_id}/reader-changes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The changes of who can read a private channel, the newest first. Empty for other conversations. */
+        get: operations["list_channel_reader_changes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/channels/{channel_id}/replies": {
         parameters: {
             query?: never;
@@ -4233,6 +4303,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/files/clear-cache": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Tells the browser to drop what it has cached from this server. Needs no sign-in. */
+        get: operations["clear_browser_cache"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/files/cookie": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A cookie value that reads the caller's files while the session lasts. The page sets it, so that it can delete it without a connection. */
+        get: operations["get_file_cookie"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/files/object-ticket": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A ticket that reads one file for five minutes. The caller's rights are checked at each use. */
+        get: operations["get_file_object_ticket"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/files/ticket": {
         parameters: {
             query?: never;
@@ -4240,7 +4361,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The ticket of one's own session, for addresses of files that a browser loads by itself. */
+        /** A ticket for all files of the caller. Anyone who gets an address with it can read them, so prefer `GET /files/object-ticket`. */
         get: operations["get_file_ticket"];
         put?: never;
         post?: never;
@@ -6033,6 +6154,11 @@ export interface components {
             /** @description The new text. */
             body?: string | null;
         };
+        /** @description Who may add people to a channel. */
+        AddingRule: {
+            /** @description Only its managers; otherwise all members. */
+            only_managers_add: boolean;
+        };
         /** @description An address that people are to use. */
         AddressBody: {
             /** @description The setup code, or the token of the setup link. */
@@ -7642,6 +7768,16 @@ export interface components {
             /** @description Its subject: `CN=Holdfast node`. */
             subject: string;
         };
+        /** @description Some readers. */
+        ChangedReaders: {
+            /**
+             * Format: int32
+             * @description How many they are.
+             */
+            count: number;
+            /** @description The first 200. */
+            items: components["schemas"]["ChannelReader"][];
+        };
         /** @description A conversation. */
         Channel: {
             /** @description Read-only and out of the way. */
@@ -7686,6 +7822,8 @@ export interface components {
             member_count: number;
             /** @description Its name; empty for a direct channel. */
             name: string;
+            /** @description Only its managers may add people. Absent: all members may. */
+            only_managers_add?: boolean;
             /** @description What names the picture: another one has another name. Absent: there is none. */
             picture?: string | null;
             /**
@@ -7794,6 +7932,15 @@ export interface components {
             /** @description The name of the channel here. */
             existing_name: string;
             /** @description Its name there. */
+            name: string;
+        };
+        /** @description A member or an integration. */
+        ChannelReader: {
+            /** @description Its ID. */
+            id: string;
+            /** @description What it is. */
+            kind: components["schemas"]["ReaderKind"];
+            /** @description Its name. */
             name: string;
         };
         /** @description How long a conversation's messages are kept. */
@@ -8701,7 +8848,7 @@ export interface components {
         DiscoverySubject: {
             /** @description Its ID. */
             id: string;
-            /** @description Its name; empty if this site does not hold it. */
+            /** @description Its name; empty if the caller may not know it, or this site does not hold it. */
             name: string;
         };
         /** @description What an e-discovery export contains. */
@@ -9392,6 +9539,16 @@ export interface components {
             /** @description The text of the key file, to fetch missing files from encrypted backups. Not kept. */
             key?: string | null;
         };
+        /** @description The value of a cookie that reads files. */
+        FileCookie: {
+            /**
+             * Format: int64
+             * @description When the session expires, in Unix milliseconds.
+             */
+            expires_ms: number;
+            /** @description The value, for a cookie whose name begins with `holdfast_files`. */
+            value: string;
+        };
         /** @description Which files are to go. */
         FileRemoval: {
             /** @description Up to 100 ids of files. Empty: only free the space of the files that are deleted already. */
@@ -9453,9 +9610,9 @@ export interface components {
             /** @description Take out of pictures where and with which camera they were taken. */
             strip_originals?: boolean | null;
         };
-        /** @description A ticket that reads files. */
+        /** @description A session ticket. */
         FileTicket: {
-            /** @description It: the parameter `ticket` in the address of a file. It is good as long as the session is. */
+            /** @description The parameter `ticket` in the address of any file. It is valid until the session ends, or an admin ends all of them. */
             ticket: string;
         };
         /** @description What a removal did. */
@@ -10037,7 +10194,7 @@ export interface components {
         HoldSubject: {
             /** @description Its ID. */
             id: string;
-            /** @description Empty if this site does not know it. */
+            /** @description Empty for a private conversation that the caller is not in, and if this site does not know it. */
             name: string;
         };
         /** @description A weekly period in the organisation's time zone. */
@@ -11956,7 +12113,10 @@ export interface components {
             joining: components["schemas"]["PreviewPeople"];
             /** @description Members who were added by hand and do not match, without the caller. */
             others: components["schemas"]["PreviewPeople"];
-            /** @description People who put themselves into the department or group. They join a private channel only if approved. */
+            /**
+             * @description People who join a private channel only if approved: they put themselves into the department or group, or an admin chose their
+             *     password and they entered it after the rule was saved.
+             */
             unverified: components["schemas"]["PreviewPeople"];
         };
         /** @description A rule, with the manager's decisions. Without departments and groups, the channel has no rule. */
@@ -12921,7 +13081,7 @@ export interface components {
          * @description Why a user is notified. If several apply, it is the first.
          * @enum {string}
          */
-        NotificationReason: "confirm" | "mention" | "keyword" | "reply" | "direct" | "channel" | "reminder" | "unsent";
+        NotificationReason: "confirm" | "mention" | "keyword" | "reply" | "direct" | "channel" | "reminder" | "unsent" | "added";
         /** @description What waits for a user. */
         Notifications: {
             /** @description The newest first, up to 500. Beyond that, ordinary messages of channels and direct conversations are left out first. */
@@ -12934,6 +13094,16 @@ export interface components {
          * @enum {string}
          */
         NotifyLevel: "all" | "mentions" | "muted";
+        /** @description A ticket for one file. */
+        ObjectTicket: {
+            /**
+             * Format: int64
+             * @description When it expires, in Unix milliseconds.
+             */
+            expires_ms: number;
+            /** @description The parameter `ticket` in its address. */
+            ticket: string;
+        };
         /**
          * @description This site's end of a one-way gateway.
          * @enum {string}
@@ -13433,6 +13603,8 @@ export interface components {
                 member_count: number;
                 /** @description Its name; empty for a direct channel. */
                 name: string;
+                /** @description Only its managers may add people. Absent: all members may. */
+                only_managers_add?: boolean;
                 /** @description What names the picture: another one has another name. Absent: there is none. */
                 picture?: string | null;
                 /**
@@ -13679,6 +13851,34 @@ export interface components {
                 emoji: string[];
                 /** @description Who. */
                 user_id: string;
+            }[];
+            /** @description Where the next page begins; null at the end. */
+            next_cursor?: string | null;
+        };
+        /** @description One page of a list. */
+        Page_ReaderChange: {
+            /** @description The items. */
+            items: {
+                actor: null | components["schemas"]["ChannelReader"];
+                /** @description Who has gained access. */
+                added: components["schemas"]["ChangedReaders"];
+                /**
+                 * Format: int64
+                 * @description The `seq` of the message after which it is shown; 0: before the first.
+                 */
+                after_seq: number;
+                /**
+                 * Format: int64
+                 * @description When it was made, in Unix milliseconds.
+                 */
+                at_ms: number;
+                /**
+                 * Format: int64
+                 * @description Its number in the channel at this site.
+                 */
+                number: number;
+                /** @description Who has lost it. */
+                removed: components["schemas"]["ChangedReaders"];
             }[];
             /** @description Where the next page begins; null at the end. */
             next_cursor?: string | null;
@@ -15003,6 +15203,34 @@ export interface components {
             /** @description Who. */
             user_id: string;
         };
+        /** @description A change of who can read a private channel. */
+        ReaderChange: {
+            actor: null | components["schemas"]["ChannelReader"];
+            /** @description Who has gained access. */
+            added: components["schemas"]["ChangedReaders"];
+            /**
+             * Format: int64
+             * @description The `seq` of the message after which it is shown; 0: before the first.
+             */
+            after_seq: number;
+            /**
+             * Format: int64
+             * @description When it was made, in Unix milliseconds.
+             */
+            at_ms: number;
+            /**
+             * Format: int64
+             * @description Its number in the channel at this site.
+             */
+            number: number;
+            /** @description Who has lost it. */
+            removed: components["schemas"]["ChangedReaders"];
+        };
+        /**
+         * @description What can read a channel.
+         * @enum {string}
+         */
+        ReaderKind: "user" | "webhook" | "assistant";
         /**
          * @description How a server sends a model's reasoning.
          * @enum {string}
@@ -15642,7 +15870,7 @@ export interface components {
         RetentionPolicy: {
             /** @description What that is. */
             kind: components["schemas"]["RetentionKind"];
-            /** @description Its name; empty for a default. */
+            /** @description Its name; empty for a default, and for a private conversation that the caller may not know. */
             name: string;
             next: null | components["schemas"]["RetentionChange"];
             /** @description The periods now. */
@@ -15726,7 +15954,7 @@ export interface components {
         RetentionTerms: {
             /** @description What that is. */
             kind: components["schemas"]["RetentionKind"];
-            /** @description Its name; empty for a default. */
+            /** @description Its name; empty for a default, and for a private conversation that the caller may not know. */
             name: string;
             periods: null | components["schemas"]["RetentionPeriods"];
             /** @description `channels`, `direct`, `zones` or an ID. */
@@ -16035,6 +16263,23 @@ export interface components {
             phone?: boolean;
             /** @description Whose it is. */
             user_id: string;
+        };
+        /** @description The state of session tickets, which `GET /files/ticket` issues. */
+        SessionTickets: {
+            /** @description Whether they are issued and accepted. */
+            allowed: boolean;
+            /**
+             * Format: int64
+             * @description When all earlier ones were last ended, in Unix milliseconds.
+             */
+            ended_ms: number | null;
+            /** @description The sites that go on accepting them until they are updated. */
+            outdated_sites: string[];
+        };
+        /** @description A change of the setting. */
+        SessionTicketsUpdate: {
+            /** @description Whether they are to be issued and accepted. */
+            allowed: boolean;
         };
         /** @description A set-up. */
         SetUpBody: {
@@ -21704,6 +21949,79 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    get_session_ticket_rules: {
+        parameters: {
+            query?: {
+                /** @description The data node of the pair or cluster that is to answer; absent: the one that is asked */
+                node?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SessionTickets"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    set_session_ticket_rules: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SessionTicketsUpdate"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SessionTickets"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    end_session_tickets: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SessionTickets"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_sign_in_rules: {
         parameters: {
             query?: {
@@ -23521,7 +23839,7 @@ export interface operations {
     download_case_file: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
             };
             header?: never;
@@ -23779,6 +24097,54 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Channel"];
                 };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    acknowledge_addition: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    restrict_adding: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AddingRule"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             "4XX": components["responses"]["Problem"];
             "5XX": components["responses"]["Problem"];
@@ -24636,7 +25002,7 @@ export interface operations {
     download_file: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
                 /** @description To be saved, not shown. */
                 download?: boolean;
@@ -25486,6 +25852,35 @@ export interface operations {
             "5XX": components["responses"]["Problem"];
         };
     };
+    list_channel_reader_changes: {
+        parameters: {
+            query?: {
+                /** @description How many items, 1 to 200; 50 if absent. */
+                limit?: number;
+                /** @description Where the page before ended: its `next_cursor`. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                channel_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_ReaderChange"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
     get_channel_replies: {
         parameters: {
             query?: never;
@@ -26229,7 +26624,7 @@ export interface operations {
     download_export: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: the result of `GET /files/ticket`. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
             };
             header?: never;
@@ -26285,6 +26680,73 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Page_Message"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    clear_browser_cache: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_file_cookie: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FileCookie"];
+                };
+            };
+            "4XX": components["responses"]["Problem"];
+            "5XX": components["responses"]["Problem"];
+        };
+    };
+    get_file_object_ticket: {
+        parameters: {
+            query: {
+                /** @description The file's path from `/api/v1/` on, without a query. */
+                path: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    "holdfast-pos"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectTicket"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -27617,7 +28079,7 @@ export interface operations {
     get_phone_app: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
             };
             header?: never;
@@ -27642,7 +28104,7 @@ export interface operations {
     get_picture: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
             };
             header?: never;
@@ -27746,7 +28208,7 @@ export interface operations {
     get_planned_file: {
         parameters: {
             query?: {
-                /** @description Instead of the bearer token: what `GET /files/ticket` gave. */
+                /** @description Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`. */
                 ticket?: string;
             };
             header?: never;

@@ -6,6 +6,7 @@ mod loss;
 mod status;
 
 use holdfast_base::clock::now_ms;
+use holdfast_core::access::{self, Viewer};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
@@ -200,10 +201,7 @@ fn of_peer(own: &Site, own_name: &str, peer: &PeerSite, state: &SitePeer) -> Vec
 /// The username or channel name for an ID, if this site knows it. Admins do not see the names of private channels.
 pub(crate) fn name_of(view: &impl View, id: u64) -> Result<Option<String>, ViewError> {
     let user = view.row::<rows::User>(Key::User(UserId(id)))?.map(|row| row.username.clone());
-    Ok(user.or(view
-        .row::<rows::Channel>(Key::Channel(ChannelId(id)))?
-        .filter(|row| holdfast_core::access::is_open(row.kind()))
-        .map(|row| row.name.clone())))
+    Ok(user.or(access::known_channel(view, ChannelId(id), Viewer::Staff)?.map(|row| row.name.clone())))
 }
 
 /// A name as it has to be typed in a shell.

@@ -5,6 +5,7 @@ use axum::http::StatusCode;
 use holdfast_api::extract::{Admin, Json};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_backup::crypt::Recipient;
+use holdfast_core::access::Viewer;
 use holdfast_core::compliance::discovery;
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::view::{View, ViewError};
@@ -61,19 +62,19 @@ pub(crate) struct DiscoveryTerms {
 pub(crate) struct DiscoverySubject {
     /// Its ID.
     id: String,
-    /// Its name; empty if this site does not hold it.
+    /// Its name; empty if the caller may not know it, or this site does not hold it.
     name: String,
 }
 
 impl DiscoveryTerms {
-    pub(crate) fn of(view: &dyn View, terms: &discovery::DiscoveryTerms) -> Result<Self, ViewError> {
+    pub(crate) fn of(view: &dyn View, terms: &discovery::DiscoveryTerms, viewer: Viewer) -> Result<Self, ViewError> {
         let discovery::DiscoveryTerms { users, channels, from_ms, until_ms, words, recipient } = terms.clone();
-        let named = |ids: Vec<u64>, name: fn(&dyn View, u64) -> Result<String, ViewError>| -> Result<_, ViewError> {
-            ids.into_iter().map(|id| Ok(DiscoverySubject { id: id.to_string(), name: name(view, id)? })).collect()
+        let named = |ids: Vec<u64>, name: &dyn Fn(u64) -> Result<String, ViewError>| -> Result<_, ViewError> {
+            ids.into_iter().map(|id| Ok(DiscoverySubject { id: id.to_string(), name: name(id)? })).collect()
         };
         Ok(Self {
-            people: named(users, subjects::identified_name)?,
-            channels: named(channels, subjects::channel_name)?,
+            people: named(users, &|id| subjects::identified_name(view, id))?,
+            channels: named(channels, &|id| subjects::channel_name(view, id, viewer))?,
             from_ms,
             until_ms,
             words,

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use holdfast_api::disclosures::{self, Disclosure};
 use holdfast_api::extract::{Admin, Json, Place};
 use holdfast_api::routes::conversations::channels::refused;
 use holdfast_api::{ApiError, App, Problem, expect_reply};
@@ -12,7 +13,7 @@ use holdfast_core::chat::{Reply, senders};
 use holdfast_core::compliance::row::ApprovalSubject;
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::erasure;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::retention::commands::{Action, HoldOrder};
@@ -34,7 +35,7 @@ use crate::routes::organisation::approvals::{self, Approval};
 pub(crate) struct HoldSubject {
     /// Its ID.
     id: String,
-    /// Empty if this site does not know it.
+    /// Empty for a private conversation that the caller is not in, and if this site does not know it.
     name: String,
 }
 
@@ -110,9 +111,11 @@ fn held_name(view: &dyn View, hold: &Hold, id: u64) -> Read<String> {
 }
 
 impl LegalHold {
-    fn of(view: &dyn View, id: u64, hold: &Hold) -> Read<Self> {
+    fn of(view: &dyn View, id: u64, hold: &Hold, caller: Caller) -> Read<Self> {
+        let viewer = disclosures::viewer(caller);
         let note = view.row::<HoldNote>(Key::HoldNote(id))?.unwrap_or_default();
-        let channel = |id: &u64| Ok(HoldSubject { id: id.to_string(), name: subjects::channel_name(view, *id)? });
+        let channel =
+            |id: &u64| Ok(HoldSubject { id: id.to_string(), name: subjects::channel_name(view, *id, viewer)? });
         let user = |id: &u64| Ok(HoldSubject { id: id.to_string(), name: held_name(view, hold, *id)? });
         Ok(Self {
             id: id.to_string(),
@@ -153,7 +156,7 @@ pub(crate) async fn list(State(app): State<App>, Admin(caller): Admin) -> Result
                 // The number would rise with each message that the caller deletes.
                 preserved = 0;
             } else {
-                items.push(LegalHold::of(view, id, &hold)?);
+                items.push(LegalHold::of(view, id, &hold, caller)?);
             }
         }
         let time_zone = view.row::<holdfast_core::rows::Settings>(Key::Settings)?.unwrap_or_default().time_zone.clone();
@@ -224,7 +227,7 @@ async fn order(
     });
     let reply = app.act(caller, Action::Hold(HoldOrder { id, scope: scope.await?, note }).into()).await?;
     let (id, view) = (expect_reply!(reply, Reply::Hold(id) => id)?, app.node.projection());
-    Ok(LegalHold::of(view, id, &holds::find(view, id)?)?)
+    Ok(LegalHold::of(view, id, &holds::find(view, id)?, caller)?)
 }
 
 /// Places a legal hold. From now on, every covered version of a message is preserved.
@@ -292,5 +295,6 @@ pub(crate) async fn preview_release(
         return Err(refused(RefusalCode::DutyRequired));
     }
     let hold = holds::find_for(view, id, caller.user().0)?;
+    disclosures::record(&app, caller, (Disclosure::HoldRelease, id), hold.channels.iter().copied().map(ChannelId))?;
     app.look(move |app| Ok(axum::Json(DiscardPreview::of_release(&Interruptible(app), (id, hold), now_ms())?))).await
 }

@@ -7,6 +7,7 @@ pub(crate) mod holds;
 mod mlps;
 pub(crate) mod retention;
 pub(crate) mod scrub;
+mod session_tickets;
 mod sign_in;
 pub(crate) mod subjects;
 
@@ -24,6 +25,7 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(duties::request))
         .routes(routes!(sign_in::get, sign_in::update))
         .routes(routes!(sign_in::unlock))
+        .routes(routes!(session_tickets::get, session_tickets::update, session_tickets::end))
         .routes(routes!(mlps::report))
         .routes(routes!(mlps::apply))
         .routes(routes!(retention::status))

@@ -2,17 +2,18 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use holdfast_api::disclosures::{self, Disclosure};
 use holdfast_api::extract::{Admin, Auditor, Json, Place};
 use holdfast_api::routes::conversations::retention::{ChannelRetention, RetentionChange};
 use holdfast_api::{ApiError, App, Problem};
 use holdfast_base::clock::now_ms;
 use holdfast_compliance::retention::preview::PolicyPreview;
 use holdfast_compliance::retention::{Interruptible, Task, next_task, pause};
-use holdfast_core::access::is_open;
+use holdfast_core::access::Viewer;
 use holdfast_core::chat::senders;
 use holdfast_core::compliance::approvals::has_sole_admin;
 use holdfast_core::compliance::terms::Terms;
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::clock::ExpiryPause;
 use holdfast_core::retention::commands::{Action, PolicyChange};
@@ -21,6 +22,7 @@ use holdfast_core::retention::row::RetentionPeriods;
 use holdfast_core::sites::{self, Read, eviction, profile};
 use holdfast_core::view::{View, ViewExt};
 use holdfast_core::{retention, rows};
+use holdfast_services::actions::Caller;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -59,7 +61,7 @@ pub(crate) struct RetentionTerms {
     target: String,
     /// What that is.
     kind: RetentionKind,
-    /// Its name; empty for a default.
+    /// Its name; empty for a default, and for a private conversation that the caller may not know.
     name: String,
     /// Null removes an override.
     #[schema(required = true)]
@@ -67,7 +69,11 @@ pub(crate) struct RetentionTerms {
 }
 
 impl RetentionTerms {
-    pub(crate) fn of(view: &dyn View, PolicyChange { target: id, periods }: PolicyChange) -> Read<Self> {
+    pub(crate) fn of(
+        view: &dyn View,
+        PolicyChange { target: id, periods }: PolicyChange,
+        viewer: Viewer,
+    ) -> Read<Self> {
         if let Some((_, target, kind)) = DEFAULTS.into_iter().find(|(default, ..)| *default == id) {
             return Ok(Self { target: target.to_owned(), kind, name: String::new(), periods });
         }
@@ -76,7 +82,7 @@ impl RetentionTerms {
             None if view.get(&Key::User(UserId(id)))?.is_some() => {
                 (RetentionKind::Desk, senders::name(view, UserId(id))?)
             }
-            None => (RetentionKind::Channel, subjects::channel_name(view, id)?),
+            None => (RetentionKind::Channel, subjects::channel_name(view, id, viewer)?),
         };
         Ok(Self { target: id.to_string(), kind, name, periods })
     }
@@ -89,7 +95,7 @@ pub(crate) struct RetentionPolicy {
     target: String,
     /// What that is.
     kind: RetentionKind,
-    /// Its name; empty for a default.
+    /// Its name; empty for a default, and for a private conversation that the caller may not know.
     name: String,
     /// The periods now.
     periods: RetentionPeriods,
@@ -119,11 +125,11 @@ pub(crate) struct EarlyExpiry {
     records: u64,
 }
 
-fn expired_early(view: &dyn View, now_ms: u64) -> Read<Vec<EarlyExpiry>> {
-    let mut found = Vec::new();
+fn expired_early(app: &App, caller: Caller, now_ms: u64) -> Read<Vec<EarlyExpiry>> {
+    let (view, mut found) = (app.node.projection(), Vec::new());
     for (id, row) in retention::removals::early(view, now_ms)? {
-        let is_public = view.row::<rows::Channel>(Key::Channel(id))?.is_some_and(|row| is_open(row.kind()));
-        let name = if is_public { subjects::channel_name(view, id.0)? } else { String::new() };
+        disclosures::record_channel(app, caller, Disclosure::RetentionCount, id)?;
+        let name = subjects::channel_name(view, id.0, Viewer::Staff)?;
         found.push(EarlyExpiry { channel_id: id.to_string(), name, records: row.records });
     }
     Ok(found)
@@ -161,7 +167,7 @@ pub(crate) struct RetentionStatus {
     sole_admin: bool,
 }
 
-fn policies(view: &dyn View, now_ms: u64) -> Read<Vec<RetentionPolicy>> {
+fn policies(view: &dyn View, viewer: Viewer, now_ms: u64) -> Read<Vec<RetentionPolicy>> {
     let mut targets = vec![CHANNELS, DIRECT];
     targets.extend(sites::own(view)?.map(|_| ZONES));
     for (target, row) in policy::all(view)? {
@@ -170,7 +176,7 @@ fn policies(view: &dyn View, now_ms: u64) -> Read<Vec<RetentionPolicy>> {
     }
     let shown = |id| {
         let RetentionTerms { target, kind, name, .. } =
-            RetentionTerms::of(view, PolicyChange { target: id, periods: None })?;
+            RetentionTerms::of(view, PolicyChange { target: id, periods: None }, viewer)?;
         let ChannelRetention { periods, next } = ChannelRetention::of(view, id)?;
         Ok(RetentionPolicy { target, kind, name, periods, next })
     };
@@ -178,7 +184,7 @@ fn policies(view: &dyn View, now_ms: u64) -> Read<Vec<RetentionPolicy>> {
 }
 
 impl RetentionStatus {
-    fn of(app: &AdminState) -> Read<Self> {
+    fn of(app: &AdminState, caller: Caller) -> Read<Self> {
         let view: &dyn View = app.node.projection();
         let (now_ms, own, outdated) = (now_ms(), sites::own(view)?.unwrap_or_default(), profile::outdated_sites(view)?);
         // First, so that the counts below are complete if nothing is running.
@@ -195,7 +201,7 @@ impl RetentionStatus {
         }
         let state = state.unwrap_or_default();
         Ok(Self {
-            policies: policies(view, now_ms)?,
+            policies: policies(view, disclosures::viewer(caller), now_ms)?,
             paused,
             now_ms,
             verified_ms: Some(state.verified_ms).filter(|ms| *ms > 0),
@@ -204,14 +210,14 @@ impl RetentionStatus {
             purged_messages: state.purged,
             outdated_sites,
             unconfirmed_sites: sites::retention::sites_behind(view)?,
-            expired_early: expired_early(view, now_ms)?,
+            expired_early: expired_early(app, caller, now_ms)?,
             outside_zone,
             sole_admin: has_sole_admin(view)?,
         })
     }
 
-    async fn read(app: &AdminState) -> Result<axum::Json<Self>, ApiError> {
-        app.look(|app| Ok(axum::Json(Self::of(app)?))).await
+    async fn read(app: &AdminState, caller: Caller) -> Result<axum::Json<Self>, ApiError> {
+        app.look(move |app| Ok(axum::Json(Self::of(app, caller)?))).await
     }
 }
 
@@ -220,9 +226,9 @@ impl RetentionStatus {
     responses((status = 200, body = RetentionStatus), (status = "4XX", body = Problem)))]
 pub(crate) async fn status(
     State(app): State<AdminState>,
-    _auditor: Auditor,
+    Auditor(caller): Auditor,
 ) -> Result<axum::Json<RetentionStatus>, ApiError> {
-    RetentionStatus::read(&app).await
+    RetentionStatus::read(&app, caller).await
 }
 
 /// New periods for a target.
@@ -264,11 +270,14 @@ pub(crate) async fn one(
     responses((status = 200, body = PolicyPreview), (status = "4XX", body = Problem)))]
 pub(crate) async fn preview(
     State(app): State<App>,
-    _admin: Admin,
+    Admin(caller): Admin,
     Place(target): Place<String>,
     Json(body): Json<RetentionUpdate>,
 ) -> Result<axum::Json<PolicyPreview>, ApiError> {
     let change = change(app.node.projection(), &target, body.periods)?;
+    if app.node.projection().get(&Key::Channel(ChannelId(change.target)))?.is_some() {
+        disclosures::record_channel(&app, caller, Disclosure::RetentionCount, ChannelId(change.target))?;
+    }
     app.look(move |app| Ok(axum::Json(PolicyPreview::of(&Interruptible(app), &change, now_ms())?))).await
 }
 
@@ -318,7 +327,7 @@ pub(crate) async fn run(
     Json(body): Json<RetentionRun>,
 ) -> Result<(StatusCode, axum::Json<RetentionStatus>), ApiError> {
     app.act(caller, Action::Run(body.confirm).into()).await?;
-    Ok((StatusCode::ACCEPTED, RetentionStatus::read(&app).await?))
+    Ok((StatusCode::ACCEPTED, RetentionStatus::read(&app, caller).await?))
 }
 
 /// Ends the alarm `expired_early`. The messages stay preserved until the end of their period.
@@ -329,5 +338,5 @@ pub(crate) async fn acknowledge(
     Admin(caller): Admin,
 ) -> Result<axum::Json<RetentionStatus>, ApiError> {
     app.act(caller, Action::Acknowledge(()).into()).await?;
-    RetentionStatus::read(&app).await
+    RetentionStatus::read(&app, caller).await
 }

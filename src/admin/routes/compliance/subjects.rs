@@ -3,13 +3,14 @@
 use holdfast_api::ApiError;
 use holdfast_api::routes::conversations::channels::refused;
 use holdfast_base::input::half_width;
+use holdfast_core::access::{self, Viewer};
 use holdfast_core::chat::senders;
 use holdfast_core::erasure::{self, progress::ErasureProgress};
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::{Key, name_hash};
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::retention::{lineage, scan};
-use holdfast_core::rows::{Channel, Reference};
+use holdfast_core::rows::Reference;
 use holdfast_core::text;
 use holdfast_core::view::{View, ViewError, ViewExt};
 
@@ -51,9 +52,9 @@ fn former_owner(view: &dyn View, username: &str) -> Result<Option<u64>, ViewErro
     Ok(None)
 }
 
-/// A channel's name, or the people of a conversation. Empty if this site does not hold it.
-pub(crate) fn channel_name(view: &dyn View, id: u64) -> Result<String, ViewError> {
-    let row = view.row::<Channel>(Key::Channel(ChannelId(id)))?.unwrap_or_default();
+/// A channel's name, or the people of a conversation. Empty if the viewer may not know it, or this site does not hold it.
+pub(crate) fn channel_name(view: &dyn View, id: u64, viewer: Viewer) -> Result<String, ViewError> {
+    let row = access::known_channel(view, ChannelId(id), viewer)?.unwrap_or_default();
     if !row.name.is_empty() {
         return Ok(row.name.clone());
     }

@@ -3,6 +3,7 @@
 use std::ops::ControlFlow::{Break, Continue};
 
 use axum::extract::State;
+use holdfast_api::disclosures::{self, Disclosure};
 use holdfast_api::extract::{Admin, Auditor, Json, Params, Place};
 use holdfast_api::page::{self, Collector, Page};
 use holdfast_api::{ApiError, App, Problem, expect_reply};
@@ -77,12 +78,19 @@ pub(crate) struct AdminChannel {
     responses((status = 200, body = Page<AdminChannel>), (status = "4XX", body = Problem)))]
 pub(crate) async fn list(
     State(app): State<App>,
-    _auditor: Auditor,
+    Auditor(caller): Auditor,
     Params(params): Params<AdminChannelParams>,
 ) -> Result<axum::Json<Page<AdminChannel>>, ApiError> {
     let (after, limit) = (page::cursor(params.cursor.as_deref())?, page::limit(params.limit)?);
     let (search, show) = (NameSearch::new(params.query.as_deref()), params.show.unwrap_or_default());
-    app.look(move |app| channels(app, (&search, show), (after, Collector::new(limit)))).await.map(axum::Json)
+    let work = move |app: &App| {
+        let page = channels(app, (&search, show), (after, Collector::new(limit)))?;
+        for item in &page.items {
+            disclosures::record_channel(app, caller, Disclosure::UnmanagedChannel, item.channel.id)?;
+        }
+        Ok(axum::Json(page))
+    };
+    app.look(work).await
 }
 
 /// A page of them. It ends early when it has looked at many members, as it does when it has looked at many channels.

@@ -2,21 +2,24 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use holdfast_api::disclosures::{self, Disclosure};
 use holdfast_api::extract::{Admin, Auditor, Json, Place};
 use holdfast_api::routes::conversations::channels::refused;
 use holdfast_api::{ApiError, App, Problem, expect_reply};
 use holdfast_base::clock::now_ms;
+use holdfast_core::access::Viewer;
 use holdfast_core::chat::{Reply, senders};
 use holdfast_core::compliance::account_origin::{self, AccountOrigin};
 use holdfast_core::compliance::commands::{Action, ApprovalRequest};
 use holdfast_core::compliance::row::{self, ApprovalState, ApprovalSubject};
 use holdfast_core::compliance::terms::Terms;
 use holdfast_core::compliance::{approvals, independence};
-use holdfast_core::ids::UserId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::limits::APPROVAL_REASON_CHARS_MAX;
 use holdfast_core::refusal::RefusalCode;
 use holdfast_core::rows::{Role, User};
+use holdfast_core::security::admin_requests::{self, Part};
 use holdfast_core::security::row::AdminRequest;
 use holdfast_core::view::{View, ViewExt as _};
 use holdfast_services::actions::Caller;
@@ -87,12 +90,12 @@ pub(crate) struct ApprovalTerms {
 }
 
 impl ApprovalTerms {
-    fn of(view: &dyn View, terms: &Terms) -> Result<Self, ApiError> {
+    fn of(view: &dyn View, terms: &Terms, viewer: Viewer) -> Result<Self, ApiError> {
         let mut shown = Self::default();
         match terms {
             Terms::AdminRequest(request) => shown.admin_request = Some(request.clone()),
-            Terms::Retention(change) => shown.retention = Some(RetentionTerms::of(view, *change)?),
-            Terms::Discovery(terms) => shown.discovery = Some(DiscoveryTerms::of(view, terms)?),
+            Terms::Retention(change) => shown.retention = Some(RetentionTerms::of(view, *change, viewer)?),
+            Terms::Discovery(terms) => shown.discovery = Some(DiscoveryTerms::of(view, terms, viewer)?),
             Terms::Erasure(terms) => shown.erasure = Some(ErasureTerms::of(view, *terms)?),
             Terms::HoldRelease(id) => shown.hold_release = Some(HoldSubject::of_hold(view, *id)?),
         }
@@ -100,8 +103,31 @@ impl ApprovalTerms {
     }
 }
 
+/// As whom a caller sees a request. An admin who has to decide it sees the names of its conversations, which is audited.
+fn viewer_of(app: &App, caller: Caller, row: &row::Approval) -> Result<Viewer, ApiError> {
+    let (view, user) = (app.node.projection(), caller.user());
+    let channels = match &row.terms {
+        Some(Terms::Discovery(terms)) => terms.channels.clone(),
+        Some(Terms::Retention(change)) if view.get(&Key::Channel(ChannelId(change.target)))?.is_some() => {
+            vec![change.target]
+        }
+        _ => Vec::new(),
+    };
+    let decides = !channels.is_empty()
+        && row.state_at(now_ms()) == ApprovalState::Pending
+        && row.requester != user.0
+        && view.row::<User>(Key::User(user))?.is_some_and(|user| user.role() >= Role::Admin)
+        && admin_requests::allows(view, user.0, Part::Decide, row.subject())?;
+    if !decides {
+        return Ok(disclosures::viewer(caller));
+    }
+    disclosures::record(app, caller, (Disclosure::Approval, row.id), channels.into_iter().map(ChannelId))?;
+    Ok(Viewer::Operator)
+}
+
 impl Approval {
-    fn of(view: &dyn View, row: &row::Approval) -> Result<Self, ApiError> {
+    fn of(app: &App, caller: Caller, row: &row::Approval) -> Result<Self, ApiError> {
+        let (view, viewer) = (app.node.projection(), viewer_of(app, caller, row)?);
         let decider = (row.decided_ms != 0).then_some(UserId(row.decider));
         Ok(Self {
             id: row.id.to_string(),
@@ -116,16 +142,15 @@ impl Approval {
             decider_account: decider.filter(|id| id.0 != 0).map(|id| account_origin::of(view, id)).transpose()?,
             decided_ms: decider.map(|_| row.decided_ms),
             expires_ms: row.expires_ms,
-            terms: row.terms.as_ref().map(|terms| ApprovalTerms::of(view, terms)).transpose()?,
+            terms: row.terms.as_ref().map(|terms| ApprovalTerms::of(view, terms, viewer)).transpose()?,
             may_approve_alone: row.state_at(now_ms()) == ApprovalState::Pending
                 && row.subject().allows_sole_admin()
                 && approvals::has_sole_admin(view)?,
         })
     }
 
-    fn find(app: &App, id: u64) -> Result<axum::Json<Self>, ApiError> {
-        let view = app.node.projection();
-        Self::of(view, &*approvals::find(view, id)?).map(axum::Json)
+    fn find(app: &App, caller: Caller, id: u64) -> Result<axum::Json<Self>, ApiError> {
+        Self::of(app, caller, &*approvals::find(app.node.projection(), id)?).map(axum::Json)
     }
 }
 
@@ -148,7 +173,7 @@ pub(crate) async fn list(
         let is_auditor = view.row::<User>(Key::User(caller.user()))?.is_some_and(|user| user.role() == Role::Auditor);
         for row in approvals::latest(view)? {
             if approvals::is_visible(view, &row, caller.user().0)? {
-                let mut item = Approval::of(view, &row)?;
+                let mut item = Approval::of(app, caller, &row)?;
                 // As in the audit log, an auditor does not see who is investigated.
                 if is_auditor && matches!(row.subject(), ApprovalSubject::Discovery | ApprovalSubject::HoldRelease) {
                     item.terms = None;
@@ -201,7 +226,7 @@ pub(crate) async fn request(
     }
     let subject = terms.as_ref().map_or(ApprovalSubject::Export, Terms::subject).into();
     let reply = app.act(caller, Action::Request(ApprovalRequest { subject, reason, terms }).into()).await?;
-    Ok(Approval::find(app, expect_reply!(reply, Reply::Approval(id) => id)?)?.0)
+    Ok(Approval::find(app, caller, expect_reply!(reply, Reply::Approval(id) => id)?)?.0)
 }
 
 /// The second admin's decision.
@@ -233,7 +258,7 @@ pub(crate) async fn decide(
         app.look(move |app| Ok(independence::require(app.node.projection(), &request, caller.user())?)).await?;
     }
     app.act(caller, if body.approve { Action::Approve(id) } else { Action::Reject(id) }.into()).await?;
-    Approval::find(&app, id)
+    Approval::find(&app, caller, id)
 }
 
 /// Withdraws an unused request or approval. Its requester and its approver can.

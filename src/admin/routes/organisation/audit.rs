@@ -102,9 +102,11 @@ const ACTIONS: &[&str] = &[
     "certificate.install",
     "channel.ai",
     "channel.create",
+    "channel.disclose",
     "channel.keyword_replies",
     "channel.member_rule",
     "channel.replies",
+    "channel.restrict_adding",
     "channel.set_manager",
     "channel.set_picture",
     "channel.slow_mode",
@@ -195,6 +197,8 @@ const ACTIONS: &[&str] = &[
     "session.failed",
     "session.locked_out",
     "session.revoke",
+    "session_tickets.end",
+    "session_tickets.update",
     "settings.update",
     "sign_in.rules",
     "site.drill",
@@ -479,7 +483,7 @@ mod tests {
         let mut found = Vec::new();
         acts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/core"), &mut found);
         assert!(found.len() > 30, "the acts were not found: {found:?}");
-        found.retain(|text| text != holdfast_core::chat::buttons::DATA_KEY);
+        found.retain(|text| !text.starts_with("holdfast."));
         for act in found {
             assert!(ACTIONS.contains(&act.as_str()) || act.ends_with(".rs"), "{act} is not in ACTIONS");
         }

@@ -106,7 +106,7 @@ pub(crate) async fn delete(
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct DownloadParams {
-    /// Instead of the bearer token: the result of `GET /files/ticket`.
+    /// Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`.
     #[serde(rename = "ticket")]
     _ticket: Option<String>,
 }

@@ -220,7 +220,8 @@ fn read(app: &App, caller: Caller, body: &PeopleImport, people_max: usize) -> Re
     }
     for id in &body.channel_ids {
         let row = view.row::<rows::Channel>(Key::Channel(*id))?.ok_or_else(|| refused(RefusalCode::ChannelNotFound))?;
-        holdfast_core::access::Seat::find(view, &row, (caller.user(), acting))?.add().map_err(refused)?;
+        let seat = holdfast_core::access::Seat::find(view, &row, (caller.user(), acting))?;
+        holdfast_core::chat::readers::check_add(view, *id, &seat)?;
     }
     let file = data_encoding::BASE64.decode(body.file.trim().as_bytes());
     let file = file.map_err(|_| ApiError::invalid_body("file must be Base64".to_owned()))?;

@@ -238,8 +238,7 @@ fn room<V: View>(view: &V) -> Result<FileRoom, ApiError> {
             }
             continue;
         }
-        match view.row::<rows::Channel>(Key::Channel(ChannelId(of)))?.filter(|channel| access::is_open(channel.kind()))
-        {
+        match access::known_channel(view, ChannelId(of), access::Viewer::Staff)? {
             Some(channel) if found.channels.len() < most => {
                 let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(of)))?.unwrap_or_default();
                 found

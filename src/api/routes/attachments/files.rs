@@ -1,11 +1,9 @@
 //! Files of messages: reading them, lists of them, what is allowed of them.
 
-use axum::extract::{FromRequestParts, State};
-use axum::http::request::Parts;
+use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use holdfast_base::blobs::BlobHash;
-use holdfast_base::clock::now_ms;
 use holdfast_core::chat::Reply;
 use holdfast_core::chat::files::rules;
 use holdfast_core::command::{Command, UpdateFileRules};
@@ -17,62 +15,23 @@ use holdfast_core::rows;
 use holdfast_core::view::{View as _, ViewExt as _};
 use holdfast_media::derived::DocumentError;
 use holdfast_media::document::DocumentPreview;
-use holdfast_services::auth;
 use holdfast_store::node::Node;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::consistency::check_current;
-use crate::extract::{Admin, AnyUser, Authed, ClientAddress, IfMatch, Json, Params, Place, bearer};
+use crate::extract::{Admin, Authed, IfMatch, Json, Params, Place};
+pub use crate::file_access::Reader;
 use crate::routes::conversations::channels::{readable, refused};
 use crate::serve_file::{self, Served, serve, serve_preview};
 use crate::{ApiError, App, Problem, expect_reply};
-
-/// Whoever may read: signed in by a token, or, as browsers load pictures, by a ticket in the address.
-pub struct Reader(pub Authed);
-
-impl<S: AsRef<App> + Send + Sync> FromRequestParts<S> for Reader {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let ticket = parts.uri.query().and_then(|query| {
-            url::form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "ticket").map(|(_, ticket)| ticket)
-        });
-        let Some(ticket) = ticket.filter(|_| bearer(&parts.headers).is_none()) else {
-            return Authed::from_request_parts(parts, state).await.map(Self);
-        };
-        let node = &state.as_ref().node;
-        let identity = check_current(node, || auth::by_ticket(node.projection(), &ticket, now_ms())).await?;
-        // A file is named by its hash too, so another site's `seq` cannot select a wrong one.
-        holdfast_core::sites::admit_session(node.projection(), &identity.user, identity.session.id)?;
-        ApiError::unless_ready(&identity)?;
-        let ClientAddress(address) = ClientAddress::from_request_parts(parts, state).await?;
-        let user = AnyUser { identity, address, is_visiting: false };
-        crate::admin_access::require_if_administrative(state.as_ref(), parts, &user)?;
-        Ok(Self(Authed(user)))
-    }
-}
-
-/// A ticket that reads files.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct FileTicket {
-    /// It: the parameter `ticket` in the address of a file. It is good as long as the session is.
-    ticket: String,
-}
-
-/// The ticket of one's own session, for addresses of files that a browser loads by itself.
-#[utoipa::path(get, path = "/files/ticket", tag = "files", security(("bearer" = [])),
-    responses((status = 200, body = FileTicket), (status = "4XX", body = Problem)))]
-pub(crate) async fn ticket(user: Authed) -> axum::Json<FileTicket> {
-    axum::Json(FileTicket { ticket: auth::ticket(&user.identity.session) })
-}
 
 /// How a file is wanted.
 #[derive(Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct FileParams {
-    /// Instead of the bearer token: what `GET /files/ticket` gave.
+    /// Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`.
     #[serde(rename = "ticket")]
     _ticket: Option<String>,
     /// To be saved, not shown.

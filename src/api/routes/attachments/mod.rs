@@ -2,6 +2,7 @@
 
 mod case_files;
 mod channel_files;
+mod credentials;
 pub mod file_lists;
 pub(crate) mod files;
 pub(crate) mod pictures;
@@ -18,7 +19,10 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(uploads::begin))
         .routes(routes!(uploads::one, uploads::append, uploads::remove))
-        .routes(routes!(files::ticket))
+        .routes(routes!(credentials::ticket))
+        .routes(routes!(credentials::object_ticket))
+        .routes(routes!(credentials::cookie))
+        .routes(routes!(credentials::clear_cache))
         .routes(routes!(files::content))
         .routes(routes!(files::preview))
         .routes(routes!(case_files::download))

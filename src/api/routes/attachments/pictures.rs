@@ -32,7 +32,7 @@ use crate::{ApiError, App, Problem, expect_reply};
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PictureParams {
-    /// Instead of the bearer token: what `GET /files/ticket` gave.
+    /// Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`.
     #[serde(rename = "ticket")]
     _ticket: Option<String>,
 }

@@ -6,6 +6,7 @@ pub(crate) mod groups;
 pub(crate) mod member_order;
 pub(crate) mod members;
 pub(crate) mod read_marks;
+mod readers;
 pub mod retention;
 pub(crate) mod sidebar;
 pub(crate) mod unread;
@@ -25,6 +26,9 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<App> {
         .routes(routes!(members::list))
         .routes(routes!(members::put, members::remove))
         .routes(routes!(members::membership))
+        .routes(routes!(readers::changes))
+        .routes(routes!(readers::restrict_adding))
+        .routes(routes!(readers::acknowledge_addition))
         .routes(routes!(read_marks::list))
         .routes(routes!(sidebar::one, sidebar::arrange))
         .routes(routes!(sidebar::unread))

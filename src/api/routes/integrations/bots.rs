@@ -128,7 +128,7 @@ fn may_name(app: &App, caller: Caller, channels: &[ChannelId]) -> Result<(), Api
     for id in channels {
         let channel = holdfast_core::access::channel(view, *id)?;
         let seat = holdfast_core::access::Seat::find(view, &channel, (caller.user(), role))?;
-        seat.add().map_err(crate::routes::conversations::channels::refused)?;
+        holdfast_core::chat::readers::check_add(app.node.projection(), *id, &seat)?;
     }
     Ok(())
 }

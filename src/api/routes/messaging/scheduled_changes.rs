@@ -139,7 +139,7 @@ pub(crate) async fn send_now(
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TicketParams {
-    /// Instead of the bearer token: what `GET /files/ticket` gave.
+    /// Instead of the bearer token: a ticket from `GET /files/object-ticket` or `GET /files/ticket`.
     #[serde(rename = "ticket")]
     _ticket: Option<String>,
 }

@@ -112,6 +112,7 @@ impl MessageCreate {
             return Err(refused(RefusalCode::WrongSite));
         }
         let (client_id, mut data) = (messages::client_id(&self.client_id)?, messages::data(self.data.take())?);
+        refuse_imitations(&data)?;
         let is_resend = || chat::messages::was_sent(app.node.projection(), user.id(), &client_id).unwrap_or(false);
         if let Some(actions) = &self.actions {
             if self.also_to_channel || self.forward.is_some() || self.poll.is_some() {
@@ -141,6 +142,15 @@ impl MessageCreate {
         let command = messages::send((channel, client_id), (self.body, files), extras);
         Ok(Prepared { command, uploads: self.files, also_to_channel: self.also_to_channel })
     }
+}
+
+fn refuse_imitations(data: &str) -> Result<(), ApiError> {
+    let parsed = Some(data).filter(|data| !data.is_empty()).and_then(|data| serde_json::from_str(data).ok());
+    let Some(key) = parsed.and_then(|parsed| chat::extras::reserved::imitations(data, &parsed).pop()) else {
+        return Ok(());
+    };
+    let error = ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "invalid_data", "data uses a reserved key.");
+    Err(error.with_detail(format!("{key} must be the only key, and have its documented form")).with_field("data"))
 }
 
 /// A message whose files are on every node that needs them.

@@ -17,6 +17,7 @@ use holdfast_core::view::{Direction, View, ViewError, ViewExt};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::disclosures::{self, Disclosure};
 use crate::extract::{Authed, Json, Params, Place};
 use crate::limits;
 use crate::message_id::ExpectedMessage;
@@ -171,6 +172,7 @@ pub(crate) async fn list(
     let limit = page::limit(params.limit)?;
     let before = page::cursor_down(params.cursor.as_deref())?;
     let (who, decided) = ((user.id(), user.role()), params.decided.unwrap_or_default());
+    let caller = user.caller();
     let work = move |app: &App| {
         let view = app.node.projection();
         let (mut page, mut last) = (page::Collector::new(limit), None);
@@ -183,6 +185,9 @@ pub(crate) async fn list(
                 let Some(row) = &view.row::<rows::Report>(Key::Report(next))? else { continue };
                 let wanted = (row.decided_ms > 0) == decided && reports::may_decide(view, who, row)?;
                 let item = if wanted { shown(view, row)? } else { None };
+                if let Some(report) = &item {
+                    disclosures::record_channel(app, caller, Disclosure::Report, report.channel_id)?;
+                }
                 if !page.offer(item) {
                     last = Some(row.id);
                     break 'look;

@@ -21,7 +21,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::staff::query_text;
 use crate::extract::{Authed, Json, Params, Place};
 use crate::page::{self, Page};
-use crate::routes::conversations::channels::{refused, visible};
+use crate::routes::conversations::channels::visible;
 use crate::{ApiError, App, Problem, limits};
 
 /// Which departments.
@@ -170,7 +170,11 @@ pub(crate) async fn add_to_channel(
     let work = move |app: &App| {
         let view = app.node.projection();
         let row = access::channel(view, channel)?;
-        Seat::find(view, &row, (asking.id(), asking.role()))?.add().map_err(refused)?;
+        holdfast_core::chat::readers::check_add(
+            view,
+            ChannelId(row.id),
+            &Seat::find(view, &row, (asking.id(), asking.role()))?,
+        )?;
         let circle = Circle::of(view, &asking.identity.user)?;
         let department = app.names.departments().get(&body.path).filter(|one| known_count(one, &circle) > 0);
         let missing = || ApiError::new(StatusCode::NOT_FOUND, "department_not_found", "There is no such department.");

@@ -94,7 +94,8 @@ pub(crate) struct PreviewPeople {
 pub(crate) struct MemberRulePreview {
     /// People who would join.
     joining: PreviewPeople,
-    /// People who put themselves into the department or group. They join a private channel only if approved.
+    /// People who join a private channel only if approved: they put themselves into the department or group, or an admin chose their
+    /// password and they entered it after the rule was saved.
     unverified: PreviewPeople,
     /// Members who matched before and do not now, without the caller.
     held: PreviewPeople,
@@ -209,8 +210,10 @@ pub(crate) async fn set(
         let listed = plan.held.iter().filter(|user| **user != own).take(MEMBER_CHANGES_MAX);
         let listed = listed.filter(|user| body.reviewed.as_ref().is_none_or(|reviewed| reviewed.contains(*user)));
         let decided = listed.chain(plan.held.iter().filter(|user| **user == own));
+        let approved = plan.unverified.iter().filter(|one| body.approve.contains(&UserId(one.user)));
+        let room = MEMBER_CHANGES_MAX.saturating_sub(approved.clone().count());
         let changes = MemberChanges {
-            admit: plan.unverified.iter().filter(|one| body.approve.contains(&UserId(one.user))).copied().collect(),
+            admit: approved.chain(plan.previewed.iter().take(room)).copied().collect(),
             remove: plan.held.iter().chain(&plan.others).filter(leaves).map(|user| user.0).collect(),
             release: decided.filter(|user| !leaves(user)).map(|user| user.0).collect(),
         };

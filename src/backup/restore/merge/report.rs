@@ -3,7 +3,6 @@
 use holdfast_core::access::is_open;
 use holdfast_core::chat::groups;
 use holdfast_core::ids::{ChannelId, UserId};
-use holdfast_core::keys::Key;
 use holdfast_core::rows::ChannelKind;
 use holdfast_core::view::{View, ViewError};
 use serde::{Deserialize, Serialize};
@@ -172,7 +171,7 @@ impl MergeReport {
     /// A failing state.
     pub fn hide_names(&mut self, live: &dyn View, reader: UserId) -> std::result::Result<(), ViewError> {
         for conversation in self.conversations.iter_mut().filter(|one| !is_open(one.kind)) {
-            if live.get(&Key::Member(conversation.id, reader))?.is_none() {
+            if !holdfast_core::access::may_know(live, conversation.id, holdfast_core::access::Viewer::User(reader))? {
                 conversation.name = None;
             }
         }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::{Context, Reply, Ruled};
+use crate::access::{self, Viewer};
 use crate::audit::Act;
 use crate::command::{AuditEvent, FailedSignIns, NoteAudit, NoteSyslog, UpdateSyslog};
 use crate::ids::{ChannelId, UserId};
@@ -69,7 +70,7 @@ fn hide_private(view: &(impl View + ?Sized), value: &mut Value, reader: UserId) 
     let Value::Object(fields) = value else { return Ok(()) };
     if fields.get("kind").is_some_and(|kind| kind == "private") {
         let id = fields.get("id").and_then(Value::as_str).and_then(|id| id.parse().ok()).unwrap_or(0);
-        if view.get(&Key::Member(ChannelId(id), reader))?.is_none() {
+        if !access::may_know(view, ChannelId(id), Viewer::User(reader))? {
             let hidden = fields
                 .iter_mut()
                 .filter(|(name, text)| matches!(name.as_str(), "name" | "topic" | "picture") && text.is_string());

@@ -156,7 +156,7 @@ pub(crate) fn set_token(ctx: &mut Context<'_>, command: &SetBotToken) -> Ruled<R
     }
     for id in &command.channels {
         let row = channel(&ctx.changes, ChannelId(*id))?;
-        ctx.acting_seat(&row)?.add()?;
+        super::readers::require_add(ctx, &row)?;
         if !is_member(ctx, ChannelId(row.id), user)? {
             channels::join(ctx, Joining { channel: &row, user, role: MemberRole::Member })?;
         }

@@ -9,7 +9,7 @@ pub(crate) mod commands;
 
 use std::sync::Arc;
 
-use super::{Context, Reply, Ruled, active_user, bots, groups, head, pictures, suspensions};
+use super::{Context, Reply, Ruled, active_user, bots, groups, head, pictures, readers, suspensions};
 use crate::access::{self, channel, is_open, knows};
 use crate::assistants::accounts;
 use crate::audit::{self, Act};
@@ -241,6 +241,9 @@ pub(crate) fn put_member(ctx: &mut Context<'_>, command: &PutMember) -> Ruled<Re
         accounts::require_ordinary(ctx, user.0)?;
     }
     let Some(member) = ctx.changes.row::<rows::Member>(Key::Member(id, user))? else {
+        if acting.id != user.0 {
+            readers::check_add(&ctx.changes, id, &seat)?;
+        }
         if !knows(&ctx.changes, &acting, user)? {
             return Err(RefusalCode::UserNotFound.into());
         }

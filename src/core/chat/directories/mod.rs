@@ -95,7 +95,7 @@ fn may_give(ctx: &Context<'_>, new: &[GroupRule], old: &[GroupRule]) -> Ruled<()
         links::given(rule.role())?;
         let is_new = |id: &&u64| !old.iter().any(|old| old.group == rule.group && old.channel_ids.contains(id));
         for id in rule.channel_ids.iter().filter(is_new) {
-            ctx.acting_seat(&*channel(&ctx.changes, ChannelId(*id))?)?.add()?;
+            super::readers::require_add(ctx, &*channel(&ctx.changes, ChannelId(*id))?)?;
         }
     }
     Ok(())

@@ -8,6 +8,7 @@
 pub(crate) mod commands;
 pub mod departments;
 pub(crate) mod events;
+pub mod reserved;
 pub(crate) mod row;
 
 use std::sync::Arc;
@@ -291,7 +292,7 @@ pub(crate) fn tell(view: &(impl View + ?Sized), extras: &rows::Extras, message: 
         message.departments = departments::shown(calls, None);
         message.everybody = Some(calls.everybody()).filter(|everybody| *everybody != Everybody::Nobody);
     }
-    message.data = Some(&extras.data).filter(|data| !data.is_empty()).and_then(|data| serde_json::from_str(data).ok());
+    message.data = Some(&extras.data).filter(|data| !data.is_empty()).and_then(|data| reserved::shown(data));
     message.automatic = extras.automatic.as_deref().map(|row| Box::new(row.into()));
     message.receipt = extras.receipt.then_some(event::Receipt { confirmed: extras.confirmed, mine: false });
     message.quote = if extras.quote == 0 { None } else { quoted(view, (message.channel_id, extras.quote))? };

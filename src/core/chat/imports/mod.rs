@@ -38,6 +38,7 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateUsers) -> Ruled<Repl
             return Err(RefusalCode::InvalidCommand.into()); // nobody's account is ever replaced
         }
         let user = users::create(ctx, Creation { new, role })?;
+        users::note_chosen_password(ctx, &user)?;
         if let Some(details) = command.details.get(made.len()) {
             put_details(ctx, UserId(user.id), details)?;
         }
@@ -71,7 +72,7 @@ fn open_to_actor(ctx: &Context<'_>, ids: &[u64]) -> Ruled<Vec<Arc<rows::Channel>
     let mut channels = Vec::with_capacity(ids.len());
     for id in ids {
         let row = channel(&ctx.changes, ChannelId(*id))?;
-        ctx.acting_seat(&row)?.add()?;
+        super::readers::require_add(ctx, &row)?;
         channels.push(row);
     }
     Ok(channels)

@@ -7,8 +7,10 @@ pub(crate) mod events;
 use super::channels::{self, Joining};
 use super::users::{self, Creation};
 use super::{Context, Reply, Ruled, welcome};
+use crate::access::Seat;
 use crate::access::channel;
 use crate::audit::{self, Act};
+use crate::chat::readers;
 use crate::command::{AcceptInvite, CreateInvite, RevokeInvite};
 use crate::event;
 use crate::ids::{ChannelId, InviteId, UserId};
@@ -27,6 +29,9 @@ pub(crate) fn create(ctx: &mut Context<'_>, command: &CreateInvite) -> Ruled<Rep
         ctx.acting_seat(&row)?.see()?;
         if row.kind() == ChannelKind::Direct || row.is_group() {
             return Err(RefusalCode::WrongChannelKind.into());
+        }
+        if readers::is_barred(&ctx.changes, ChannelId(*id), &ctx.acting_seat(&row)?)? {
+            return Err(RefusalCode::OnlyManagersAdd.into());
         }
     }
     let hash: LookupHash = command.token_hash.as_ref().try_into().map_err(|_| RefusalCode::InvalidCommand)?;
@@ -125,6 +130,10 @@ pub(crate) fn join_all(ctx: &mut Context<'_>, invite: &rows::Invite, user: UserI
         };
         if row.kind() == ChannelKind::Private && !channels::is_member(ctx, id, UserId(invite.creator))? {
             continue; // its maker has left: what happens there is no longer its to share
+        }
+        let creator = Seat::find(&ctx.changes, &row, (UserId(invite.creator), Role::Admin))?;
+        if readers::is_barred(&ctx.changes, id, &creator)? {
+            continue; // restricted since
         }
         if channels::is_member(ctx, id, user)? {
             continue; // named twice

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::{Context, Reply, Ruled, links, pictures, sessions, welcome};
 use crate::audit::{self, Act};
 use crate::command::{NewUser, SetPassword, UpdateUser};
+use crate::compliance::account_origin::{self, CreatedThrough};
 use crate::event::{self, Event};
 use crate::ids::{SessionId, UserId};
 use crate::keys::{Key, name_hash};
@@ -58,6 +59,7 @@ pub(crate) fn create_by_admin(ctx: &mut Context<'_>, new: &NewUser) -> Ruled<Rep
     let role = Role::try_from(new.role).map_err(|_| RefusalCode::InvalidCommand)?;
     require_owner_for(acting, &[role])?;
     let user = create(ctx, Creation { new, role })?;
+    note_chosen_password(ctx, &user)?;
     welcome::join(ctx, &user)?;
     let after = Some(audit::user(&user));
     ctx.audit(Act { action: "user.create", kind: "user", target: ctx.id, before: None, after });
@@ -173,6 +175,7 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     new.password_hash.clone_from(&command.password_hash);
     new.must_change_password = command.must_change;
     let (view, after) = (pictures::user(&ctx.changes, &new)?, Some(audit::user(&new)));
+    note_chosen_password(ctx, &new)?;
     ctx.changes.put(key, new)?;
     sessions::end_all(ctx, UserId(command.user), SessionId(command.keep_session))?;
     if !own || ctx.has_third_rules()? {
@@ -181,6 +184,25 @@ pub(crate) fn set_password(ctx: &mut Context<'_>, command: &SetPassword) -> Rule
     }
     ctx.events.push(Event::UserUpdated { user: view });
     Ok(Reply::Done)
+}
+
+/// Remembers that the acting admin knows an account's password. A later change does not end that, because the admin can make it.
+pub(super) fn note_chosen_password(ctx: &mut Context<'_>, user: &rows::User) -> Result<(), ViewError> {
+    let (key, admin) = (Key::ChosenPassword(UserId(user.id)), ctx.actor.user);
+    let is_chosen = admin != 0 && admin != user.id && !user.password_hash.is_empty();
+    if is_chosen && crate::machine::has_fifth_rules(&ctx.changes)? && ctx.changes.get(&key)?.is_none() {
+        ctx.changes.put(key, rows::Reference { id: admin })?;
+    }
+    Ok(())
+}
+
+/// Whether an admin has chosen a password for an account that still signs in with one. Of the time before version 0.4, only
+/// the creation of the account is known.
+pub fn has_chosen_password(view: &dyn View, id: UserId) -> Result<bool, ViewError> {
+    if view.row::<rows::User>(Key::User(id))?.is_none_or(|row| row.password_hash.is_empty()) {
+        return Ok(false);
+    }
+    Ok(view.get(&Key::ChosenPassword(id))?.is_some() || account_origin::of(view, id)?.through == CreatedThrough::Admin)
 }
 
 /// Every account, disabled ones and bots too, by id.

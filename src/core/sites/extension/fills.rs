@@ -103,6 +103,16 @@ pub fn is_supported(view: &dyn View, number: u32) -> Read<bool> {
     Ok(profile::of(view, number)?.extensions.is_some())
 }
 
+/// The peers that take none, because they run version 0.3 or earlier. A site behind a one-way link has no profile here, and is not listed.
+pub fn unsupported(view: &dyn View) -> Read<Vec<u32>> {
+    let mut found = Vec::new();
+    for peer in numbers(own(view)?.map_or(0, |site| site.peers())) {
+        let profile = profile::of(view, peer)?;
+        found.extend((profile.extensions.is_none() && profile != profile::Profile::default()).then_some(peer));
+    }
+    Ok(found)
+}
+
 /// Whether a peer has verified a later date than this site, and so refuses evidence that is still covered here.
 fn is_ahead(view: &dyn View, number: u32) -> Read<bool> {
     let day = retention::state(view)?.unwrap_or_default().verified_ms / DAY_MS;

@@ -11,7 +11,7 @@ mod sorts;
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-pub(super) use sorts::{SORTS, Sort, evidence_files, evidence_name, is_evidence, show_of_older_sort};
+pub(super) use sorts::{SORTS, Sort, evidence_files, evidence_name, is_evidence, locate, show_of_older_sort};
 
 use super::ledger::Ledger;
 use super::mutation::Mutation;
@@ -90,7 +90,7 @@ pub(super) fn receive(ledger: &mut Ledger<'_, '_>, sender: u32, name: &Name, cel
 pub(crate) fn share(ctx: &mut Context<'_>) -> Read<()> {
     let mut changed = Vec::new();
     for write in ctx.changes.writes() {
-        let Some((sort, known, scope, slot)) = sorts::locate(write.key) else { continue };
+        let Some((sort, known, scope, slot)) = locate(write.key) else { continue };
         let [old, new] = [&write.before, &write.after].map(|row| row.as_ref().and_then(|row| (known.pack)(slot, row)));
         changed
             .extend((new.is_some() && new != old).then(|| (known.lane, Item { scope, slot, sort, ..Item::default() })));

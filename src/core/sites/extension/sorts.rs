@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use crate::chat::history::row::{ImportSource, ImportedAccount, ImportedChannel};
-use crate::chat::{Ruled, files};
+use crate::chat::{Ruled, channels, files};
 use crate::erasure::{self, progress::FormerIdentity};
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -11,6 +11,7 @@ use crate::retention::coverage::Coverage;
 use crate::retention::row::{Lineage, Preserved};
 use crate::retention::{self, lineage, preserve, scan};
 use crate::rows::{File, Reference, TypedRow, Value};
+use crate::security::tickets;
 use crate::sites::ledger::Ledger;
 use crate::sites::name::{Kind, Lane, Name, ORGANISATION};
 use crate::sites::values::{decode, encode};
@@ -40,7 +41,7 @@ const EVIDENCE: Sort = Sort {
 };
 
 /// Journal items and cursors number these from 1, so a new sort goes at the end.
-pub(in crate::sites) const SORTS: [Sort; 7] = [
+pub(in crate::sites) const SORTS: [Sort; 10] = [
     Sort {
         text: "lineage",
         lane: Lane::Control,
@@ -104,14 +105,50 @@ pub(in crate::sites) const SORTS: [Sort; 7] = [
             merge_row::<ImportedChannel>(ledger, Key::ImportedChannel(name.id), value, |_, _| false)
         },
     },
+    Sort {
+        text: "adding_switches",
+        lane: Lane::Control,
+        is_for_branches: true,
+        key: |scope, slot| (slot == 0).then_some(Key::AddingSwitches(ChannelId(scope))),
+        pack: whole,
+        merge: |ledger, name, value| {
+            let channel = ChannelId(name.scope);
+            let slot = merge_row::<Reference>(ledger, Key::AddingSwitches(channel), value, |old, new| new.id > old.id)?;
+            slot.map(|_| channels::announce(ledger.ctx, channel).map(|()| 0)).transpose()
+        },
+    },
+    Sort {
+        text: "chosen_password",
+        lane: Lane::Control,
+        is_for_branches: false,
+        key: |scope, user| (scope == ORGANISATION).then_some(Key::ChosenPassword(UserId(user))),
+        pack: whole,
+        merge: |ledger, name, value| {
+            merge_row::<Reference>(ledger, Key::ChosenPassword(UserId(name.id)), value, |old, new| new.id > old.id)
+        },
+    },
+    Sort {
+        text: "ticket_rules",
+        lane: Lane::Control,
+        is_for_branches: true,
+        key: |scope, slot| (scope == ORGANISATION && slot == 0).then_some(Key::TicketRules),
+        pack: whole,
+        merge: |ledger, _, value| {
+            let Ok(Value::TicketRules(new)) = Value::decode(&Key::TicketRules, value) else { return Ok(None) };
+            let joined = tickets::rules(ledger.view())?.join(*new);
+            Ok(ledger.set(Key::TicketRules, Some(joined))?.then_some(0))
+        },
+    },
 ];
 
 /// The number and sort of a row, with its scope and slot.
-pub(super) fn locate(key: Key) -> Option<(u32, &'static Sort, u64, u64)> {
+pub(in crate::sites) fn locate(key: Key) -> Option<(u32, &'static Sort, u64, u64)> {
     let (scope, slot) = match key {
-        Key::Lineage(channel) => (channel.0, 0),
+        Key::Lineage(channel) | Key::AddingSwitches(channel) => (channel.0, 0),
+        Key::TicketRules => (ORGANISATION, 0),
         Key::HeldMember(channel, UserId(slot)) | Key::Preserved(channel, slot) => (channel.0, slot),
         Key::ErasureProgress(UserId(slot))
+        | Key::ChosenPassword(UserId(slot))
         | Key::ImportSource(slot)
         | Key::ImportedAccount(slot)
         | Key::ImportedChannel(slot) => (ORGANISATION, slot),

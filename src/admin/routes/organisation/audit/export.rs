@@ -14,7 +14,7 @@ use holdfast_api::audit_notes;
 use holdfast_api::csv::{BYTE_ORDER_MARK, Separator};
 use holdfast_api::extract::{Auditor, Params};
 use holdfast_api::{ApiError, App, Problem, serve_file};
-use holdfast_core::access::is_open;
+use holdfast_core::access::{Viewer, known_channel};
 use holdfast_core::command::AuditEvent;
 use holdfast_core::event::Audit;
 use holdfast_core::ids::{ChannelId, UserId};
@@ -202,10 +202,7 @@ impl Form {
 fn target_name(view: &impl View, row: &rows::Audit) -> Result<Option<String>, ViewError> {
     Ok(match row.target_kind.as_str() {
         "user" => view.row::<rows::User>(Key::User(UserId(row.target)))?.map(|user| user.username.clone()),
-        "channel" => {
-            let channel = view.row::<rows::Channel>(Key::Channel(ChannelId(row.target)))?;
-            channel.filter(|channel| is_open(channel.kind())).map(|channel| channel.name.clone())
-        }
+        "channel" => known_channel(view, ChannelId(row.target), Viewer::Staff)?.map(|channel| channel.name.clone()),
         _ => None,
     })
 }
