@@ -24,6 +24,8 @@ import { useIsAssistant } from "../assistants/overview";
 import { isEmbedded } from "../embed/mode";
 import { parentPage } from "../embed/parent";
 import { dayName, dayNumber } from "../i18n/format";
+import { useAcknowledgement, useReaderChanges } from "../readers/changes";
+import { ReaderLines } from "../readers/ReaderLines";
 import { useLive, useStore } from "../store/live";
 import { endsByReading, isPersonal } from "../store/notifications";
 import {
@@ -327,7 +329,13 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
   };
   const today = useToday();
   const assistants = useAssistants();
-  const rows = useMemo(() => placeRows(timeline?.messages ?? [], line), [timeline, line]);
+  const first = timeline?.hasBefore ? firstSeq(timeline) : 0;
+  const changes = useReaderChanges(isThread || !timeline ? null : entry.channel, first);
+  useAcknowledgement(id, !isCovered && timeline !== undefined);
+  const rows = useMemo(
+    () => placeRows(timeline?.messages ?? [], line, new Set(changes.map(({ after_seq }) => after_seq + 1))),
+    [timeline, line, changes],
+  );
   return (
     <div className="ch-timeline">
       <div
@@ -361,8 +369,11 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
               {!timeline.hasBefore && expiredCount(entry.channel) > 0 ? (
                 <p className="hf-empty">{t("retention.older_expired")}</p>
               ) : null}
-              {rows.map(({ message, newDay, grouped }) => (
+              {rows.map(({ message, newDay, grouped }, at) => (
                 <Fragment key={message.seq}>
+                  {changes.length > 0 ? (
+                    <ReaderLines changes={changes} from={rows[at - 1]?.message.seq ?? first - 1} to={message.seq - 1} />
+                  ) : null}
                   {newDay ? <Day atMs={message.created_ms} today={today} onChoose={jump} /> : null}
                   {line === message.seq ? (
                     <div className="ch-new">
@@ -379,6 +390,9 @@ export const Timeline = forwardRef<TimelineHandle, Props>(function Timeline(
                   />
                 </Fragment>
               ))}
+              {timeline.hasAfter ? null : (
+                <ReaderLines changes={changes} from={rows.at(-1)?.message.seq ?? 0} to={Number.POSITIVE_INFINITY} />
+              )}
               {assistants && !timeline.hasAfter ? <assistants.PendingAnswers streamId={id} /> : null}
               {timeline.hasAfter ? null : unsent.map((item) => <OutboxRow key={item.client_id} item={item} />)}
             </>

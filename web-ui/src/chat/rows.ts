@@ -11,8 +11,12 @@ export interface Placed {
   grouped: boolean;
 }
 
-/** `line` is the message above which the new ones begin. */
-export function placeRows(messages: readonly Message[], line: number | null): Placed[] {
+/** `line` is the message above which the new ones begin. The messages in `afterNotice` have another line above them. */
+export function placeRows(
+  messages: readonly Message[],
+  line: number | null,
+  afterNotice?: ReadonlySet<number>,
+): Placed[] {
   let head: Message | undefined;
   let day: number | undefined;
   return messages.map((message) => {
@@ -28,6 +32,7 @@ export function placeRows(messages: readonly Message[], line: number | null): Pl
       !newDay &&
       !apart &&
       message.seq !== line &&
+      !afterNotice?.has(message.seq) &&
       message.sender_id === head.sender_id &&
       message.created_ms - head.created_ms < GROUP_MS;
     if (!grouped) head = apart ? undefined : message;

@@ -9,8 +9,9 @@ import { useGo } from "../chat/router";
 import { useShow } from "../files/lists/place";
 import { fullDate, lately } from "../i18n/format";
 import * as plans from "../planned/calls";
+import { acknowledgeAddition } from "../readers/changes";
 import { useLive, useStore } from "../store/live";
-import { endsByReading, type InboxEntry, inboxOf } from "../store/notifications";
+import { endsByReading, hasNoSender, type InboxEntry, inboxOf } from "../store/notifications";
 import { channelOf } from "../store/place";
 import { Avatar } from "../ui/Avatar";
 import { ErrorNote } from "../ui/feedback";
@@ -38,6 +39,7 @@ export function Waiting() {
     setError(null);
     keepFocus();
     if (item.reason === "reminder") plans.end(item.id).catch(setError);
+    else if (item.reason === "added") acknowledgeAddition(item.channel_id).catch(setError);
     else markRead(item);
   };
   const unread = entries.map(({ newest }) => newest).filter(endsByReading);
@@ -78,17 +80,21 @@ function Row({ entry, onDismiss }: { entry: InboxEntry; onDismiss: (item: Notifi
   const go = useGo();
   const show = useShow();
   const titles = useTitles();
-  const name = useNames()(newest.sender_id);
+  const names = useNames();
   const channel = useLive((state) => state.channels[channelOf(newest)]);
+  const isAdded = newest.reason === "added";
+  const name = channel && hasNoSender(newest) ? titles(channel) : names(newest.sender_id);
   const reason = count > 1 ? t("inbox.replies", { count }) : t(`inbox.reasons.${newest.reason}`);
-  const dismiss = newest.reason === "reminder" ? t("inbox.done") : endsByReading(newest) ? t("inbox.read") : null;
+  const dismiss =
+    newest.reason === "reminder" || isAdded ? t("inbox.done") : endsByReading(newest) ? t("inbox.read") : null;
+  const open = () => {
+    if (isAdded) go.channel(newest.channel_id);
+    else if (newest.reason === "unsent" || !channel) go.pane("planned");
+    else show(oldest);
+  };
   return (
     <li>
-      <button
-        type="button"
-        className="ib-entry"
-        onClick={() => (newest.reason === "unsent" || !channel ? go.pane("planned") : show(oldest))}
-      >
+      <button type="button" className="ib-entry" onClick={open}>
         <Avatar id={newest.sender_id} name={name} size={32} />
         <span className="ib-about">
           <span className="ib-head">
@@ -98,7 +104,7 @@ function Row({ entry, onDismiss }: { entry: InboxEntry; onDismiss: (item: Notifi
             </time>
           </span>
           <span className="ib-text" dir="auto">
-            {notificationText(newest) || t("inbox.gone")}
+            {isAdded ? t("inbox.added") : notificationText(newest) || t("inbox.gone")}
           </span>
           <span className="ib-head">
             <span className="ib-reason" data-reason={newest.reason}>

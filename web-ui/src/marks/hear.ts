@@ -8,6 +8,7 @@ import { revise } from "./revisions";
 export function hear(event: LiveEvent): void {
   if (event.event === "message.pinned" || event.event === "reply.pinned") revise("pins", channelOf(event));
   if (event.event === "replies.updated") revise("replies", event.channel_id);
+  if (event.event === "channel.updated") revise("readers", event.channel.id);
   if (event.event === "message.saved") changed();
   if (event.event === "message.updated") changed(event.message.id);
   if (event.event === "read_by") hasRead(event.channel_id, event.user_id, event.read_seq);

@@ -1,7 +1,7 @@
 // Counts the changes that events report for a channel. A query that has the count in its key is fetched again after each.
 import { shared } from "../ui/shared";
 
-type Subject = "pins" | "replies";
+type Subject = "pins" | "readers" | "replies";
 
 const revisions = shared<Readonly<Record<string, number>>>({});
 

@@ -14,6 +14,7 @@ import { AllowReplies } from "./AllowReplies";
 import { readmit, setSlowMode, suspensions } from "./calls";
 import { SLOW } from "./durations";
 import { Length } from "./Length";
+import { RestrictAdding } from "./RestrictAdding";
 
 export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged: (channel: Channel) => void }) {
   const { t } = useTranslation();
@@ -34,6 +35,7 @@ export function OfChannel({ channel, onChanged }: { channel: Channel; onChanged:
   return (
     <section className="mo-channel">
       {channel.kind === "announcement" ? <AllowReplies channel={channel} /> : null}
+      <RestrictAdding channel={channel} />
       <Length
         label={t("moderation.slow")}
         none={t("moderation.slow_off")}

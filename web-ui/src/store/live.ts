@@ -37,7 +37,7 @@ import { Fetcher } from "./fetcher";
 import { loadOutbox } from "./keep";
 import { expireLabels, forgetLabels } from "./namesakes";
 import { NotificationFeed } from "./notification-feed";
-import { endsByReading } from "./notifications";
+import { endsByReading, hasNoSender } from "./notifications";
 import { People } from "./people";
 import { pollOf, putPoll } from "./polls";
 import * as reduce from "./reduce";
@@ -153,7 +153,7 @@ export class LiveStore {
         const held = event.event === "channel.updated" ? expireImported(this.state, event.channel) : this.state;
         this.set(reduce.reduceEvent(held, event, Date.now()));
         if (event.event === "messages.expired") this.expire(event.channel_id, event.before_ms);
-        if (/^(?:message\.|reply\.|replies\.|read_by$)/.test(event.event))
+        if (/^(?:message\.|reply\.|replies\.|read_by$|channel\.updated$)/.test(event.event))
           withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
           withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
@@ -225,7 +225,7 @@ export class LiveStore {
     get: this.get,
     apply: (change) => this.apply(change),
     prepare: (items) => {
-      this.needUsers(items.map((item) => item.sender_id));
+      this.needUsers(items.filter((item) => !hasNoSender(item)).map((item) => item.sender_id));
       for (const id of new Set(items.filter((item) => item.root && endsByReading(item)).map((item) => item.channel_id)))
         this.needThread(id);
     },

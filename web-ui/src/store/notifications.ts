@@ -13,8 +13,12 @@ export const isPlan = ({ reason }: Notification): boolean => reason === "reminde
 /** Ordinary messages of conversations have their rows in the sidebar; everything else is in the inbox. */
 export const isPersonal = ({ reason }: Notification): boolean => reason !== "direct" && reason !== "channel";
 
+/** An addition by a sync or the operator. */
+export const hasNoSender = ({ sender_id }: Notification): boolean => sender_id === "0";
+
 /** Whether it ends when the read mark passes it. */
-export const endsByReading = (item: Notification): boolean => !isPlan(item) && item.reason !== "confirm";
+export const endsByReading = (item: Notification): boolean =>
+  !isPlan(item) && item.reason !== "confirm" && item.reason !== "added";
 
 /** Whether a read mark in a channel or thread ends it. Of a reply and its copy in the channel, reading either is enough. */
 function isReadAt(item: Notification, id: string, readSeq: number): boolean {
@@ -68,6 +72,8 @@ export function reduceNotifications(state: LiveState, event: LiveEvent): LiveSta
       return without(state, ({ id }) => id === event.message.id);
     case "message.confirmed":
       return event.user_id === state.me.id ? without(state, (item) => !isPlan(item) && samePlace(item, event)) : state;
+    case "read":
+      return without(state, (item) => item.reason === "added" && item.channel_id === event.channel_id);
     case "planned.updated":
       return event.ended || !event.planned.due ? without(state, ({ id }) => id === event.planned.id) : state;
     case "member.removed":

@@ -253,7 +253,8 @@ export function rightsTouched(state: LiveState, event: LiveEvent): string[] {
   switch (event.event) {
     case "channel.updated": {
       const held = state.channels[event.channel.id];
-      return held && held.channel.archived !== event.channel.archived ? [event.channel.id] : [];
+      const differs = (field: "archived" | "only_managers_add") => held?.channel[field] !== event.channel[field];
+      return held && (differs("archived") || differs("only_managers_add")) ? [event.channel.id] : [];
     }
     case "member.updated":
       return event.member.user_id === state.me.id && state.channels[event.channel_id] ? [event.channel_id] : [];

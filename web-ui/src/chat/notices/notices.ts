@@ -4,7 +4,7 @@ import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import type { Notification as Waiting } from "../../api/types";
 import { type LiveStore, useLive, useStore } from "../../store/live";
-import { isPlan } from "../../store/notifications";
+import { hasNoSender, isPlan } from "../../store/notifications";
 import { channelOf } from "../../store/place";
 import mark from "../../ui/mark.svg";
 import { notificationText } from "../excerpt";
@@ -58,16 +58,18 @@ export function useNotices(): void {
         playTone().catch(() => undefined);
       }
       if (!settings.popups || popupState() !== "allowed") return;
-      await untilKnown(store, item.sender_id);
+      if (!hasNoSender(item)) await untilKnown(store, item.sender_id);
       if (!store.get().notifications.some(({ id }) => id === item.id)) return;
       const { titles, names, t } = latest.current;
       const entry = store.get().channels[channelOf(item)];
       const name = names(item.sender_id);
-      const from =
-        !entry || entry.channel.kind === "direct" ? name : t("notices.title", { name, channel: titles(entry) });
+      const inChannel =
+        entry && (hasNoSender(item) ? titles(entry) : t("notices.title", { name, channel: titles(entry) }));
+      const from = !inChannel || entry.channel.kind === "direct" ? name : inChannel;
+      const text = item.reason === "added" ? t("inbox.added") : notificationText(item);
       const tag = `holdfast.${isPlan(item) ? item.id : item.channel_id}`;
       const options = {
-        body: `${item.reason === "confirm" ? `[${t("inbox.reasons.confirm")}] ` : ""}${settings.hideText ? t("notices.hidden_text") : notificationText(item)}`,
+        body: `${item.reason === "confirm" ? `[${t("inbox.reasons.confirm")}] ` : ""}${settings.hideText ? t("notices.hidden_text") : text}`,
         icon: mark,
         tag,
         // Otherwise it would replace the conversation's last one without alerting.
@@ -78,6 +80,7 @@ export function useNotices(): void {
       notice.onclick = () => {
         window.focus();
         if (item.reason === "unsent") latest.current.go.pane("planned");
+        else if (item.reason === "added") latest.current.go.channel(item.channel_id);
         else latest.current.go.place(item);
         notice.close();
       };

@@ -23,7 +23,7 @@ export function Deed({ act }: { act: Act }) {
   );
   const inChannel =
     group === "member" ||
-    ["channel.member_rule", "channel.sync_members"].includes(act.action) ||
+    ["channel.member_rule", "channel.sync_members", "channel.restrict_adding"].includes(act.action) ||
     ["message.restore", "channel.slow_mode", "channel.replies", "channel.ai", "channel.keyword_replies"].includes(
       act.action,
     );

@@ -10,6 +10,7 @@ import { Certificate } from "./Certificate";
 import { FactorRules } from "./FactorRules";
 import "./security.css";
 import { mayRead } from "../../duties";
+import { SessionTickets } from "./SessionTickets";
 import { SignIn } from "./SignIn";
 import { Trust } from "./Trust";
 
@@ -29,6 +30,7 @@ export default function Security() {
         <div className="hf-stack">
           {mayRead(access.me, "security") ? <FactorRules /> : null}
           {hasSystem ? <SignIn /> : null}
+          {mayRead(access.me, "security") ? <SessionTickets /> : null}
         </div>
       </Cards>
       {hasSystem ? <BrowserPolicy /> : null}

@@ -32,6 +32,11 @@ export const setSessionDays = (version: number, session_days: number) =>
   unwrap(http.PATCH(`${V1}/settings`, { params: { header: ifMatch(version) }, body: { session_days } }));
 export const configuration = () => unwrap(http.GET(`${V1}/admin/configuration`));
 
+export const sessionTickets = () => unwrap(http.GET(`${V1}/admin/session-tickets`));
+export const allowSessionTickets = (allowed: boolean) =>
+  unwrap(http.PUT(`${V1}/admin/session-tickets`, { body: { allowed } }));
+export const endSessionTickets = () => unwrap(http.DELETE(`${V1}/admin/session-tickets`));
+
 export const logCheck = () => unwrap(http.GET(`${V1}/admin/log/check`));
 export const startLogCheck = () => unwrap(http.POST(`${V1}/admin/log/check`));
 
