@@ -190,7 +190,7 @@ test("a page whose node is killed continues on another, with its outbox, its upl
   await settled();
   assert.notEqual(nodeInUse(), NODES[0]);
   assert.equal(await composer().inputValue(), DRAFT);
-  const image = confirmed("with a photo").locator('img[src*="/files/"]');
+  const image = confirmed("with a photo").locator('.fi-picture img[src]');
   await image.scrollIntoViewIfNeeded();
   await until("the photo", () => image.evaluate((shown) => shown.complete && shown.naturalWidth > 0));
 });

@@ -12,6 +12,7 @@ import { WEB, fill, launch, screen, steps, texts } from "./browser.mjs";
 import { composer, examples, newTicket, openThread, provision, row, startIntranet, write } from "./intranet.mjs";
 import { Machine, stopAll, until } from "./machines.mjs";
 import { ask, call, gather, http, useServer } from "./people.mjs";
+import { storedText } from "./stored.mjs";
 
 const { HOLDFAST_PROGRAM: program, HOLDFAST_SCRATCH, HOLDFAST_PORTS } = process.env;
 const ports = HOLDFAST_PORTS.split(" ").map(Number);
@@ -58,12 +59,15 @@ async function renewSession() {
   await composer(chat).waitFor();
 }
 
+const isForgotten = (where, word) =>
+  until(`"${word}" to leave the storage`, async () => !(await where.locator("body").evaluate(storedText)).includes(word));
+
 async function sendPicture(name) {
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), chat.locator(".ch-attach button").first().click()]);
   await chooser.setFiles({ name, mimeType: "image/png", buffer: readFileSync(new URL("public/icon-192.png", WEB)) });
   await chat.locator(".ch-composer").getByRole("listitem").waitFor();
   await write(chat, `See ${name}`);
-  const picture = row(chat, `See ${name}`).locator('img[src*="/api/"]');
+  const picture = row(chat, `See ${name}`).locator('img[src^="blob:"]');
   await until("the picture", () => picture.evaluate((image) => image.naturalWidth > 0));
 }
 
@@ -258,6 +262,32 @@ step("when the page's user changes, the frame starts again without the previous 
   ticketFor = () => realTicket("lei");
   await Promise.all([page.waitForEvent("framenavigated"), endSessions("ada")]);
   await hasText(chat, "");
+  await isForgotten(chat, "only Ada's draft");
+  ticketFor = realTicket;
+});
+
+step("a reset, and another user on a later page, remove what the chat has stored", async () => {
+  await newBrowser();
+  const [inline, floating] = [example.inline, example.button].map(sameSite.publish);
+  const ordinary = await page.context().newPage();
+  await ordinary.goto(first.url);
+  const leaveWork = async () => {
+    await page.goto(inline);
+    await composer(chat).fill("tangerine");
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), chat.locator(".ch-attach button").first().click()]);
+    await chooser.setFiles({ name: "a.txt", mimeType: "text/plain", buffer: Buffer.from("tangerine-file") });
+    await until("the stored file", async () => (await ordinary.evaluate(storedText)).includes("tangerine-file"));
+  };
+  await leaveWork();
+  await page.goto(floating);
+  await page.evaluate(() => window.HoldfastChat.reset());
+  await isForgotten(ordinary, "tangerine");
+  await page.locator("iframe").waitFor({ state: "detached" });
+  await leaveWork();
+  ticketFor = () => realTicket("lei");
+  await page.reload();
+  await composer(chat).waitFor();
+  await isForgotten(ordinary, "tangerine");
   ticketFor = realTicket;
 });
 
@@ -270,10 +300,13 @@ step("a web view signs in from its address, survives a reload, and takes the nex
   await composer(page).fill("草稿");
   await page.reload();
   await hasText(page, "草稿");
+  const token = await page.evaluate(() => sessionStorage.getItem("holdfast.token"));
+  await until("the draft on the server", async () => (await ask(token, "GET", "/drafts")).items.some(({ body }) => body === "草稿"));
   assert.equal(await page.evaluate(() => localStorage.getItem("holdfast.token")), null);
   await screen(page, "embed-web-view.zh");
   await endSessions("lei");
   await alerts(page, zh.embed.errors.no_session);
+  await isForgotten(page, "草稿");
   await page.goto(address);
   await alerts(page, zh.embed.errors.ticket_invalid);
   await screen(page, "embed-bad-ticket.zh");

@@ -206,6 +206,16 @@ fn files_are_sent_and_looked_at() {
 }
 
 #[test]
+fn files_have_no_address_that_is_a_key() {
+    with_own_servers("file-addresses.mjs", 2);
+}
+
+#[test]
+fn the_browser_forgets_a_session_however_it_ends() {
+    with_own_servers("session-end.mjs", 2);
+}
+
+#[test]
 fn files_are_previewed_without_a_download() {
     with_a_server("previews.mjs", &[]);
 }

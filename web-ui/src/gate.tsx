@@ -8,13 +8,15 @@ import { noteBranch } from "./api/node-rank";
 import { findReadable } from "./api/node-search";
 import { here } from "./api/nodes";
 import { serverInfo } from "./api/server-info";
-import { FACTOR_NEEDED, getToken, ME_CHANGED, setToken, subscribeToken } from "./api/session";
+import { beginSession, FACTOR_NEEDED, getToken, ME_CHANGED, subscribeToken } from "./api/session";
 import { currentSite, enterSite, hasStoredSites } from "./api/site";
 import type { Me, ServerInfo, SignedIn } from "./api/types";
 import { loadEntry } from "./entry/load";
 import { followAccount, needTexts } from "./i18n";
 import { reportActivity } from "./login/activity";
 import { LoginPage } from "./login/LoginPage";
+import { sharedChoice } from "./login/SharedComputer";
+import { resumeAs } from "./session/forget";
 import { FailurePage } from "./ui/failure";
 import { Loading } from "./ui/feedback";
 
@@ -81,11 +83,15 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
       .catch(setFailure);
   }, [onSites]);
   useEffect(loadServer, [loadServer]);
+  // The title may name the last conversation.
+  useEffect(() => {
+    if (token === null && server) document.title = server.organisation || "Holdfast";
+  }, [token, server]);
 
   const enter = useCallback(
     (signedIn: SignedIn) => {
       if (place !== "app") window.history.replaceState(null, "", home);
-      setToken(signedIn.token);
+      beginSession(signedIn.token, sharedChoice.get());
       setPlace("app");
       loadServer();
     },
@@ -131,7 +137,8 @@ function SignedInGate({ server, inside: Inside, onSites }: Props & { server: Ser
     const prepared = currentSite() === null ? undefined : onSites?.();
     Promise.resolve(prepared)
       .then(calls.me)
-      .then((found) => {
+      .then(async (found) => {
+        await resumeAs(found.user.id);
         followAccount(found.user.locale, found.settings.default_locale);
         setMe(found);
       }, setFailure);

@@ -9,6 +9,7 @@ import { isEmbedded } from "./embed/mode";
 import { Gate } from "./gate";
 import { needTexts, startI18n } from "./i18n";
 import { keepAppCached } from "./offline/register";
+import { finishEndedSessions } from "./session/start";
 import { ErrorBoundary } from "./ui/failure";
 import { followNewVersion } from "./ui/new-version";
 import { Overlay } from "./ui/overlay";
@@ -19,9 +20,11 @@ const Chat = lazy(loadChat);
 /** Only the chat moves between sites. The console manages the site that it was loaded from. */
 const watchSites = async () => (await loadChat()).watchSites();
 const Console = lazy(async () => (await import("./admin")).ready);
+const FilePage = lazy(() => import("./login/FilePage"));
 
 const HOME = "/admin";
 const isConsole = `${window.location.pathname}/`.startsWith(`${HOME}/`);
+const isFile = window.location.pathname === "/file";
 
 const nonce = document.querySelector<HTMLMetaElement>('meta[name="csp-nonce"]')?.content ?? "";
 // Styles that Mantine's scroll lock injects ask this package for the nonce.
@@ -36,6 +39,7 @@ if (root) {
   keepAppCached();
   followNewVersion();
   Promise.all([polyfills(), startI18n(), isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
+    finishEndedSessions();
     await embed?.ready();
     createRoot(root).render(
       <StrictMode>
@@ -48,9 +52,9 @@ if (root) {
         >
           <ErrorBoundary>
             <Gate
-              inside={isConsole ? Console : Chat}
+              inside={isConsole ? Console : isFile ? FilePage : Chat}
               home={isConsole ? HOME : "/"}
-              onSites={isConsole ? undefined : watchSites}
+              onSites={isConsole || isFile ? undefined : watchSites}
               signIn={embed?.TicketSignIn}
             />
           </ErrorBoundary>

@@ -41,7 +41,7 @@
   );
   const badge = create("span", "margin-left:8px;padding:2px 8px;border-radius:12px;background:#fff;color:#b3261e");
   const isFloating = options.mode === "button";
-  let frame, timer, button;
+  let frame, timer, button, mustForget;
   let isOpen = !isFloating;
   let unread = 0;
 
@@ -102,10 +102,15 @@
     if (data?.type === "holdfast:loaded") {
       setUnread(0);
       post({ type: "holdfast:panel", isOpen });
+      if (mustForget) post({ type: "holdfast:forget" });
+    }
+    if (data?.type === "holdfast:forgotten") {
+      mustForget = false;
+      if (!isWanted()) unload();
     }
     if (data?.type === "holdfast:unread") setUnread(data.count);
     if (data?.type === "holdfast:expects-reply") expectsReply(data.value);
-    if (data?.type !== "holdfast:ticket-request") return;
+    if (data?.type !== "holdfast:ticket-request" || (mustForget && !isWanted())) return;
     const ticket = await fetchTicket().catch((error) => console.error("Holdfast: no ticket.", error));
     // After a reset, it may be the previous user's.
     if (source === frame?.contentWindow) post({ type: "holdfast:ticket", ticket });
@@ -121,7 +126,7 @@
 
   function open() {
     show(true);
-    if (!frame) load();
+    if (!frame || mustForget) load();
     frame.focus();
     post({ type: "holdfast:focus" });
   }
@@ -131,20 +136,21 @@
     show(false);
   }
 
-  // The session is in the frame's memory, and goes with it.
-  function reset() {
-    close();
-    clearTimeout(timer);
+  function unload() {
     panel.replaceChildren();
     frame = undefined;
+  }
+
+  // The session goes with the old frame. Only a new one can remove what the chat has stored.
+  function reset() {
+    close();
     expectsReply(false);
-    preload();
+    mustForget = true;
+    load();
     setUnread(0);
   }
 
-  function preload() {
-    if (!isFloating || "preload" in options || expectsReply()) load();
-  }
+  const isWanted = () => isOpen || "preload" in options || expectsReply();
 
   function addButton() {
     const floating = "position:fixed;right:16px;z-index:9999;box-shadow:0 4px 20px #0004;";
@@ -167,7 +173,7 @@
     if (isFloating) addButton();
     else if (document.body.contains(script)) script.after(panel);
     else document.body.append(panel);
-    preload();
+    if (isWanted()) load();
   }
 
   const whenStarted = (act) => () => (panel.isConnected ? act() : addEventListener("DOMContentLoaded", act));

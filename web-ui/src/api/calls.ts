@@ -27,7 +27,6 @@ export const setupAddress = (token: string, url: string) =>
 export const setup = (body: Schemas["SetUpBody"]) => unwrap(http.POST(`${V1}/setup`, { body }));
 export const login = (body: Schemas["Login"]) => unwrap(http.POST(`${V1}/login`, { body }));
 export const rescue = (body: Schemas["Rescue"]) => unwrap(http.POST(`${V1}/promotion`, { body }));
-export const logout = () => unwrap(http.POST(`${V1}/logout`));
 export const inviteCheck = (token: string) => unwrap(http.POST(`${V1}/invites/check`, { body: { token } }));
 export const inviteAccept = (body: Schemas["InviteAccept"]) => unwrap(http.POST(`${V1}/invites/accept`, { body }));
 

@@ -107,7 +107,7 @@ describe("a single node", () => {
   test("may answer with nothing", async () => {
     const { calls } = await fresh(false);
     serve = () => new Response(null, { status: 204 });
-    expect(await calls.logout()).toBeUndefined();
+    expect(await calls.typing("7")).toBeUndefined();
   });
 });
 

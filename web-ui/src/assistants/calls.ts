@@ -1,7 +1,6 @@
 // Requests for assistants, keyword replies and help desks. The streamed ones are in `stream.ts`.
 import { ifMatch } from "../api/calls";
 import { http, unwrap } from "../api/client";
-import { here } from "../api/nodes";
 import type { components } from "../api/schema";
 import type { Place } from "../store/place";
 import type { KeywordRule } from "./rules";
@@ -59,7 +58,7 @@ export const listCaseMessages = (channel_id: string, cursor: string) =>
       params: { path: { channel_id }, query: cursor ? { cursor } : {} },
     }),
   );
-export const caseFileUrl = ({ channel_id, seq }: Place, fileId: string, ticket: string) =>
-  `${here()}${V1}/cases/${channel_id}/messages/${seq}/files/${fileId}?${new URLSearchParams({ ticket })}`;
+export const caseFileTarget = ({ channel_id, seq }: Place, fileId: string) =>
+  `${V1}/cases/${channel_id}/messages/${seq}/files/${fileId}`;
 export const postMessage = (id: string, client_id: string, body: string) =>
   unwrap(http.POST(`${V1}/channels/{channel_id}/messages`, { ...channel(id), body: { client_id, body } }));

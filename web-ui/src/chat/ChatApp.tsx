@@ -12,6 +12,7 @@ import { flushSync } from "react-dom";
 import { toApiError } from "../api/errors";
 import { spread } from "../api/node-return";
 import { learn } from "../api/nodes";
+import { onSessionEnd } from "../api/session";
 import { forgetNumbers } from "../api/site";
 import type { Me, ServerInfo } from "../api/types";
 import { holdFocus, releaseFocusSoon } from "../sites/focus";
@@ -20,9 +21,12 @@ import { LiveContext, LiveStore } from "../store/live";
 import { refreshQueries } from "../store/queries";
 import { FailurePage } from "../ui/failure";
 import { setAddress } from "./address";
+import { forgetRendered } from "./markdown";
 import { createChatRouter } from "./router";
 import { ShellSkeleton } from "./Skeletons";
 import { ServerContext } from "./server";
+
+onSessionEnd(forgetRendered);
 
 export const watchSites = async (): Promise<void> => (await loadSites()).watchSites();
 

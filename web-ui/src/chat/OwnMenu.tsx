@@ -1,13 +1,11 @@
 // The signed-in person: preferences and signing out.
 import { Menu, UnstyledButton, VisuallyHidden } from "@mantine/core";
-import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useLive } from "../store/live";
-import { Confirm } from "../ui/Confirm";
 import { Icon } from "../ui/icons";
 import { joinedChannel } from "../voice-calls/load";
 import { Avatar } from "./Avatar";
-import { LogoutItem, logOut } from "./dialogs/Logout";
+import { useLogout } from "./dialogs/Logout";
 import { useNames } from "./names";
 import { useNav } from "./nav";
 import { useGo } from "./router";
@@ -23,8 +21,7 @@ export function OwnMenu() {
   const me = useLive((state) => state.me);
   const name = useNames()(me.id);
   const online = useLive((state) => state.link.status === "online");
-  const unsent = useLive((state) => state.outbox.length);
-  const [asking, setAsking] = useState(false);
+  const [logOut, logoutQuestion] = useLogout();
   return (
     <>
       <Menu position={narrow ? "top-end" : "top-start"} width={250}>
@@ -73,17 +70,12 @@ export function OwnMenu() {
               {t("nav.console")}
             </Menu.Item>
           ) : null}
-          <LogoutItem onAsk={() => setAsking(true)} />
+          <Menu.Item leftSection={<Icon name="logout" size={16} />} onClick={logOut}>
+            {t("common.logout")}
+          </Menu.Item>
         </Menu.Dropdown>
       </Menu>
-      <Confirm
-        opened={asking}
-        title={t("logout.unsent_title")}
-        text={t("logout.unsent", { count: unsent })}
-        confirm={t("common.logout")}
-        onClose={() => setAsking(false)}
-        onConfirm={logOut}
-      />
+      {logoutQuestion}
     </>
   );
 }

@@ -53,6 +53,7 @@ const PLAIN_ATTRIBUTES = [
 /** Bodies seldom change while they are shown, and rows render often. */
 const CACHE_MAX = 600;
 const cache = new Map<string, string>();
+export const forgetRendered = (): void => cache.clear();
 
 /** Safe HTML of a message body. `isAnswer`: a model wrote it. */
 export function renderMarkdown(body: string, calls: readonly Call[] = [], isAnswer = false): string {

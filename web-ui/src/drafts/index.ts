@@ -2,7 +2,7 @@
 import "./drafts.css";
 
 export { Alike } from "./Alike";
-export { hear, refresh } from "./keeper";
+export { hear, keeperOf, refresh } from "./keeper";
 
 /** Its texts are those of the chat. */
 export const ready = () => Promise.resolve();

@@ -42,6 +42,10 @@ export class Keeper {
     return this.store.get().me.id;
   }
 
+  get isSaving(): boolean {
+    return this.saving.size > 0;
+  }
+
   /** A field is there now. Gives what is to be done when it goes. */
   open(place: string, field: Field): () => void {
     this.fields.set(place, field);
@@ -107,7 +111,8 @@ export class Keeper {
   private settle(place: string, now = false): void {
     clearTimeout(this.timers.get(place));
     this.timers.delete(place);
-    if (!this.there || this.saving.has(place)) return;
+    // After its session, a request would go out in the name of the next user.
+    if (!this.there || this.saving.has(place) || this.store.stopped) return;
     const there = this.there.get(place) ?? NONE;
     const here = draftIn(this.userId, place);
     const field = this.fields.get(place);

@@ -1,6 +1,7 @@
 // Starts an embedded page. `main.tsx` loads it before the first render.
 import type { MantineProviderProps } from "@mantine/core";
 import { needTexts, offerTexts } from "../i18n";
+import { forgetEmbedded } from "../session/forget";
 import { offerErrorTexts } from "../ui/error-text";
 import { embedOptions } from "./mode";
 import { listenToParent, parentPage, tellParent } from "./parent";
@@ -14,6 +15,7 @@ window.addEventListener("hashchange", () => window.location.hash.includes("ticke
 listenToParent("panel", ({ data }) => {
   parentPage.isOpen = data.isOpen === true;
 });
+listenToParent("forget", ({ origin }) => void forgetEmbedded(origin).then(() => tellParent("forgotten")));
 tellParent("loaded");
 
 offerTexts({

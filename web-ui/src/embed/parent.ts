@@ -1,7 +1,7 @@
 // Messages between a frame and its parent page. The other end is public/sdk/embed.js.
 
 /** These messages carry no data, so any parent may receive them. */
-export function tellParent(type: "loaded" | "ticket-request" | "escape"): void {
+export function tellParent(type: "loaded" | "ticket-request" | "escape" | "forgotten"): void {
   if (window.parent !== window) window.parent.postMessage({ type: `holdfast:${type}` }, "*");
 }
 
@@ -20,7 +20,7 @@ export function reportToParent(report: Report): void {
 
 /** Returns the function that stops listening. */
 export function listenToParent(
-  type: "ticket" | "focus" | "panel",
+  type: "ticket" | "focus" | "panel" | "forget",
   listener: (event: MessageEvent) => void,
 ): () => void {
   const filter = (event: MessageEvent) => {

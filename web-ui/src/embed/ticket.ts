@@ -2,6 +2,8 @@
 import { http, unwrap } from "../api/client";
 import { ApiError } from "../api/errors";
 import { setToken } from "../api/session";
+import { noteEmbeddedUser } from "../session/embedded";
+import { forgetEmbedded } from "../session/forget";
 import { isWebView } from "./mode";
 import { listenToParent, parentPage, tellParent } from "./parent";
 
@@ -55,6 +57,7 @@ export async function redeemTicket(): Promise<string> {
   const body = isWebView ? fromAddress() : await fromParent();
   const { token, user_id } = await unwrap(http.POST("/api/v1/embed/sessions", { body }));
   addressTicket = undefined;
+  await forgetEmbedded(body.origin ?? "", user_id);
   userId ??= user_id;
   if (userId !== user_id) {
     // Someone else has signed in to the parent page, and modules still cache the previous user's data.
@@ -62,5 +65,6 @@ export async function redeemTicket(): Promise<string> {
     return new Promise(() => undefined);
   }
   parentPage.origin = body.origin;
+  noteEmbeddedUser(user_id, body.origin ?? "");
   return token;
 }

@@ -1,4 +1,6 @@
 // The emoji that somebody used lately on this device, the latest first.
+import { sessionData } from "../session/data";
+
 const KEY = "holdfast.emoji";
 const KEPT_MAX = 18;
 /** For whoever has not used any yet. */
@@ -6,7 +8,7 @@ const USUAL = ["👍", "❤️", "😂", "🎉", "🙏", "👏", "😊", "🤝",
 
 export function usedEmoji(): string[] {
   try {
-    const kept: unknown = JSON.parse(localStorage.getItem(KEY) ?? "[]");
+    const kept: unknown = JSON.parse(sessionData.get(KEY) ?? "[]");
     return Array.isArray(kept) ? kept.filter((one) => typeof one === "string") : [];
   } catch {
     return [];
@@ -20,9 +22,5 @@ export function recentEmoji(): string[] {
 }
 
 export function rememberEmoji(emoji: string): void {
-  try {
-    localStorage.setItem(KEY, JSON.stringify([...new Set([emoji, ...usedEmoji()])].slice(0, KEPT_MAX)));
-  } catch {
-    // Without storage the usual ones stay.
-  }
+  sessionData.set(KEY, JSON.stringify([...new Set([emoji, ...usedEmoji()])].slice(0, KEPT_MAX)));
 }

@@ -3,11 +3,12 @@ import { Button } from "@mantine/core";
 import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type ApiError, toApiError } from "../api/errors";
-import { setToken } from "../api/session";
+import { beginSession } from "../api/session";
 import type { ServerInfo } from "../api/types";
 import { Frame } from "../login/Frame";
 import { useSubmit } from "../login/fields";
 import { deviceName } from "../login/LoginPage";
+import { sharedChoice } from "../login/SharedComputer";
 import { ErrorNote, Loading } from "../ui/feedback";
 import { finish, leaveFor, takeBegun } from "./provider";
 
@@ -27,7 +28,7 @@ export function Providers({ server }: { server: ServerInfo }) {
 
 function Provider({ id, name }: { id: string; name: string }) {
   const { t } = useTranslation();
-  const { busy, error, submit } = useSubmit(() => leaveFor(id));
+  const { busy, error, submit } = useSubmit(() => leaveFor(id, sharedChoice.get()));
   return (
     <>
       <Button className="lg-provider" variant="default" size="md" fullWidth loading={busy} onClick={submit}>
@@ -52,7 +53,7 @@ export function ProviderReturn() {
     window.history.replaceState(null, "", pathname);
     finish(begun, new URLSearchParams(search), deviceName()).then(
       ({ token }) => {
-        setToken(token);
+        beginSession(token, begun?.isShared === true);
         window.location.replace(wanted);
       },
       (cause) => setFailed({ error: toApiError(cause), wanted }),

@@ -12,16 +12,18 @@ export interface Begun {
   verifier: string;
   /** The page that was wanted, from its path on. */
   wanted: string;
+  /** The user chose "This is a shared computer". */
+  isShared?: boolean;
 }
 
 /** Where a provider sends people back to. */
 export const redirectUri = (origin = window.location.origin): string => new URL("/login/oidc", origin).href;
 
-export async function leaveFor(provider_id: string): Promise<void> {
+export async function leaveFor(provider_id: string, isShared: boolean): Promise<void> {
   const body = { provider_id, redirect_uri: redirectUri() };
   const { url, ...secrets } = await unwrap(http.POST("/api/v1/login/oidc/start", { body }));
   const { pathname, search, hash } = window.location;
-  const begun: Begun = { provider_id, ...secrets, wanted: pathname + search + hash };
+  const begun: Begun = { provider_id, ...secrets, wanted: pathname + search + hash, isShared };
   try {
     sessionStorage.setItem(KEY, JSON.stringify(begun));
   } catch {

@@ -3,8 +3,7 @@ import { Button, Progress } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ApiError } from "../api/errors";
-import { here } from "../api/nodes";
-import { useTicket } from "../files/address";
+import { useFileLink } from "../files/access/open";
 import { bytes } from "../i18n/bytes";
 import { number, shortDate } from "../i18n/format";
 import { Confirm } from "../ui/Confirm";
@@ -73,16 +72,17 @@ function Result({ job: { result, expires_ms } }: { job: ExportJob }) {
   );
 }
 
-/** A plain link lets the browser stream and resume a large file. From another node, an error must not replace the page. */
+/** A plain link lets the browser stream and resume a large file. */
 function Download({ job }: { job: ExportJob }) {
   const { t } = useTranslation();
-  const ticket = useTicket();
-  const label = t("exports.download", { size: bytes(job.bytes) });
-  if (!ticket) return <Button loading>{label}</Button>;
-  const href = `${here()}${PATH}/${job.id}/file?${new URLSearchParams({ ticket })}`;
+  const [error, setError] = useState<unknown>(null);
+  const link = useFileLink({ target: `${PATH}/${job.id}/file`, bytes: job.bytes }, "save", setError);
   return (
-    <Button component="a" href={href} download target="_blank" rel="noreferrer">
-      {label}
-    </Button>
+    <>
+      <Button component="a" {...link}>
+        {t("exports.download", { size: bytes(job.bytes) })}
+      </Button>
+      <ErrorNote error={error} />
+    </>
   );
 }

@@ -2,10 +2,9 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { logout } from "../api/calls";
-import { setToken } from "../api/session";
 import type { Me, ServerInfo } from "../api/types";
 import { Frame } from "../login/Frame";
+import { signOut } from "../session/sign-out";
 import { Codes } from "./Codes";
 import type { Made } from "./calls";
 import { Enrol } from "./Enrol";
@@ -21,7 +20,7 @@ export function FactorGate({ server, me, onDone }: { server: ServerInfo; me: Me;
           <Codes made={made} whose={whose} onDone={onDone} />
         ) : (
           <Enrol onMade={setMade} onExists={onDone}>
-            <Button variant="subtle" onClick={() => void logout().finally(() => setToken(null))}>
+            <Button variant="subtle" onClick={signOut}>
               {t("common.logout")}
             </Button>
           </Enrol>

@@ -3,8 +3,8 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { MessageFile } from "../api/types";
 import type { Place } from "../store/place";
-import { ticket } from "./address";
-import { addressOf, look } from "./calls";
+import { download } from "./access/open";
+import { look, targetOf } from "./calls";
 import { Icon } from "./icons";
 
 export function Download({
@@ -22,11 +22,8 @@ export function Download({
     setBusy(true);
     onError(null);
     try {
-      const [known] = await Promise.all([ticket(), look(place, file)]);
-      const link = document.createElement("a");
-      link.href = addressOf(place, file, known, { download: true });
-      link.download = file.name;
-      link.click();
+      await look(place, file);
+      await download({ ...file, target: targetOf(place, file, { download: true }) }, true);
     } catch (cause) {
       onError(cause);
     } finally {

@@ -5,7 +5,6 @@ import { useTranslation } from "react-i18next";
 import type { Message } from "../api/types";
 import { keyIn } from "../chat/keys";
 import { number } from "../i18n/format";
-import { useAddresses } from "./address";
 import { type FileIcon, Icon } from "./icons";
 import { isLong, type Picture } from "./kinds";
 import { Photo } from "./Photo";
@@ -31,7 +30,6 @@ interface Props {
 
 export function ImageView({ name, message, file, position: [at, count], goesOn, acts, onMove, onClose }: Props) {
   const { t } = useTranslation();
-  const addressOf = useAddresses(message);
   const room = useElementSize<HTMLDivElement>();
   const { widths, start } = zoomOf(file, { width: Math.max(1, room.width), height: Math.max(1, room.height) });
   // Steps from the width at which it opened.
@@ -95,9 +93,7 @@ export function ImageView({ name, message, file, position: [at, count], goesOn, 
         >
           <div className="fi-whole" style={{ width, height: Math.floor((width * file.height) / file.width) }}>
             {/* Which version to load depends on the room. */}
-            {room.width > 0 ? (
-              <Photo key={name} file={file} addressOf={addressOf} width={width} original={original} />
-            ) : null}
+            {room.width > 0 ? <Photo key={name} file={file} place={message} width={width} original={original} /> : null}
           </div>
         </section>
       </div>

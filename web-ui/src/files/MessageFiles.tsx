@@ -6,7 +6,8 @@ import type { Message, MessageFile } from "../api/types";
 import { useGo } from "../chat/router";
 import { bytes } from "../i18n/bytes";
 import { ErrorNote } from "../ui/feedback";
-import { type AddressOf, useAddresses } from "./address";
+import { FileLink } from "./access/FileLink";
+import { targetOf } from "./calls";
 import { Download } from "./Download";
 import { FileName } from "./FileName";
 import { hasPreview, isLong, isPicture, kindOf, type Picture, type Size, sizeIn } from "./kinds";
@@ -25,7 +26,6 @@ const TOP = { width: 300, height: 375 };
 export function MessageFiles({ message, only }: { message: Message; only?: readonly MessageFile[] }) {
   const { t } = useTranslation();
   const go = useGo();
-  const addressOf = useAddresses(message);
   const files = only ?? message.files ?? [];
   const pictures = files.filter(isPicture);
   const box = pictures.length > 1 ? AMONG : ALONE;
@@ -45,7 +45,7 @@ export function MessageFiles({ message, only }: { message: Message; only?: reado
                 style={placeOf(file, box)}
                 onClick={() => go.picture(nameInConversation(message, index))}
               >
-                <Photo file={file} addressOf={addressOf} width={sizeIn(file, box).width} cropped />
+                <Photo file={file} place={message} width={sizeIn(file, box).width} cropped />
                 {isLong(file) ? <span className="fi-long">{t("files.long_image")}</span> : null}
               </button>
             );
@@ -61,7 +61,6 @@ export function MessageFiles({ message, only }: { message: Message; only?: reado
             message={message}
             file={file}
             index={(message.files ?? []).indexOf(file)}
-            addressOf={addressOf}
           />
         ),
       )}
@@ -80,34 +79,33 @@ interface RowProps {
   message: Message;
   file: MessageFile;
   index: number;
-  addressOf: AddressOf | null;
 }
 
-function Row({ message, file, index, addressOf }: RowProps) {
+function Row({ message, file, index }: RowProps) {
   const { t } = useTranslation();
   const go = useGo();
   const [error, setError] = useState<unknown>(null);
   const [unplayable, setUnplayable] = useState(false);
   const kind = kindOf(file);
   const played = !unplayable && (kind === "video" || kind === "audio") ? kind : null;
-  const address = addressOf?.(file);
+  const target = targetOf(message, file);
   return (
     <div className="fi-file" data-kind={played ?? undefined}>
-      {played ? <Player kind={played} name={file.name} address={address} onFail={() => setUnplayable(true)} /> : null}
+      {played ? <Player kind={played} name={file.name} source={{ target }} onFail={() => setUnplayable(true)} /> : null}
       <div className="fi-row">
         {played ? null : <Sign name={file.name} />}
         <div className="fi-about">
-          {kind === "pdf" && address ? (
-            <a
+          {kind === "pdf" ? (
+            <FileLink
               className="fi-name"
-              href={address}
-              target="_blank"
-              rel="noopener noreferrer"
+              file={{ ...file, target }}
+              action="open"
+              onError={setError}
               title={t("files.open_tab", { name: file.name })}
               dir="auto"
             >
               <FileName name={file.name} />
-            </a>
+            </FileLink>
           ) : hasPreview(file) ? (
             <button
               type="button"

@@ -1,11 +1,13 @@
 // A picture that comes from the server: its colours until it is there, and the original where there is no smaller one.
 import { useState } from "react";
 import { thumbHashToDataURL } from "thumbhash";
-import type { AddressOf } from "./address";
+import type { Place } from "../store/place";
+import { FileImage } from "./access/FileImage";
+import { targetOf } from "./calls";
 import { isLong, type Picture } from "./kinds";
 
 /** The longest sides in which the server has pictures. */
-const PREVIEWS = [360, 1600] as const;
+const [SMALL, LARGE] = [360, 1600] as const;
 
 function coloursOf(file: Picture): string | undefined {
   try {
@@ -19,13 +21,13 @@ function coloursOf(file: Picture): string | undefined {
 
 export function Photo({
   file,
-  addressOf,
+  place,
   width,
   original = false,
   cropped = false,
 }: {
   file: Picture;
-  addressOf: AddressOf | null;
+  place: Place;
   /** In points of the page. */
   width: number;
   original?: boolean;
@@ -36,24 +38,21 @@ export function Photo({
   const [arrived, setArrived] = useState(false);
   const [colours] = useState(() => coloursOf(file));
   const widest = Math.max(file.width, file.height);
-  const sources = PREVIEWS.map((preview) => {
-    const points = Math.max(1, Math.round((file.width * Math.min(preview, widest)) / widest));
-    return addressOf && `${addressOf(file, { preview })} ${points}w`;
-  });
+  const smallWidth = Math.round((file.width * Math.min(SMALL, widest)) / widest);
+  const preview = widest > SMALL && width * window.devicePixelRatio > smallWidth ? LARGE : SMALL;
   const whole = plain || original;
   const top = cropped && isLong(file);
   return (
-    <img
+    <FileImage
+      target={targetOf(place, file, whole ? {} : top ? { top } : { preview })}
       alt={file.name}
       loading="lazy"
       decoding="async"
       draggable={false}
       data-top={top || undefined}
       {...(colours && !arrived ? { style: { backgroundImage: `url(${colours})` } } : {})}
-      {...(addressOf ? { src: addressOf(file, whole ? {} : top ? { top } : { preview: 360 }) } : {})}
-      {...(addressOf && !whole && !top ? { srcSet: sources.join(", "), sizes: `${width}px` } : {})}
       onLoad={() => setArrived(true)}
-      onError={() => setPlain(true)}
+      onFail={() => setPlain(true)}
     />
   );
 }

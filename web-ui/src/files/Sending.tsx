@@ -5,6 +5,7 @@ import { bytes } from "../i18n/bytes";
 import { useLive } from "../store/live";
 import type { Attachment } from "../store/state";
 import { useErrorText } from "../ui/error-text";
+import { FileImage } from "./access/FileImage";
 import { FileName } from "./FileName";
 import { Icon } from "./icons";
 import { endOf, familyOf } from "./kinds";
@@ -82,14 +83,24 @@ export function Sending({
   );
 }
 
+interface SignProps {
+  name: string;
+  /** The blob: URL of a picture that has not been sent. */
+  picture?: string | undefined;
+  /** The path of a picture on the server. */
+  target?: string | undefined;
+}
+
 /** A small picture of a file, or the end of its name. */
-export function Sign({ name, picture }: { name: string; picture?: string | undefined }) {
+export function Sign({ name, picture, target }: SignProps) {
   const [broken, setBroken] = useState(false);
   const end = endOf(name);
   return (
     <span className="fi-sign" data-family={familyOf(name)} aria-hidden="true">
       {picture && !broken ? (
         <img src={picture} alt="" decoding="async" onError={() => setBroken(true)} />
+      ) : target && !broken ? (
+        <FileImage target={target} alt="" decoding="async" onFail={() => setBroken(true)} />
       ) : end ? (
         <span>{end}</span>
       ) : (

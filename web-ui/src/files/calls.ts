@@ -16,7 +16,6 @@ const SILENT_MS = 30_000;
 const DURABLE_MS = 120_000;
 
 export const rules = () => unwrap(http.GET(`${V1}/settings/files`));
-export const ticket = async () => (await unwrap(http.GET(`${V1}/files/ticket`))).ticket;
 
 /** Begins an upload and gives its id. */
 export async function begin({ name, size }: File): Promise<string> {
@@ -99,14 +98,14 @@ export interface Wanted {
   top?: boolean;
 }
 
-/** The address of a file, which a browser loads by itself. */
-export function addressOf(place: Place, file: MessageFile, ticket: string, wanted: Wanted = {}): string {
+/** The path and query of a file. `access/` makes an address of it. */
+export function targetOf(place: Place, file: MessageFile, wanted: Wanted = {}): string {
   const { download, preview, top } = wanted;
   const query = new URLSearchParams({
-    ticket,
     ...(download ? { download: "true" } : {}),
     ...(preview ? { preview: String(preview) } : {}),
     ...(top ? { top: "true" } : {}),
   });
-  return `${here()}${V1}/channels/${place.channel_id}/messages/${place.seq}/files/${file.id}?${query}`;
+  const path = `${V1}/channels/${place.channel_id}/messages/${place.seq}/files/${file.id}`;
+  return String(query) ? `${path}?${query}` : path;
 }

@@ -1,5 +1,8 @@
 // Files that have not been sent yet, kept by the browser so that they outlive the page. Where it keeps nothing, or has no room, each
-// call says so and the page goes on without.
+// call says so and the page goes on without. On a shared computer it keeps nothing.
+import { isSharedComputer } from "../api/session";
+import { mayStore } from "../session/data";
+
 const NAME = "holdfast.files";
 const FILES = "files";
 const MARKS = "marks";
@@ -22,8 +25,15 @@ export interface Mark {
   local?: boolean;
 }
 
-/** Files that the browser has not stored. They still outlive a move to another site. */
-const unstored = new Map<string, { mark: Mark; file: File }>();
+export interface Kept {
+  mark: Mark;
+  file: File;
+}
+
+/** The files that were added in this page. Another tab may empty the storage first when the session ends. */
+const added = new Map<string, Kept>();
+/** Those of them that the browser has not stored. They still outlive a move to another site. */
+const unstored = new Map<string, Kept>();
 
 let opening: Promise<IDBDatabase> | undefined;
 
@@ -42,6 +52,7 @@ function open(): Promise<IDBDatabase> {
 
 /** Does something in one transaction; the value is there when that is complete. */
 async function within<T>(mode: IDBTransactionMode, act: (deal: IDBTransaction) => IDBRequest<T>): Promise<T> {
+  if (isSharedComputer()) throw new Error("nothing is stored on a shared computer");
   const deal = (await open()).transaction([FILES, MARKS], mode);
   return new Promise((resolve, reject) => {
     const request = act(deal);
@@ -52,7 +63,10 @@ async function within<T>(mode: IDBTransactionMode, act: (deal: IDBTransaction) =
 
 /** Keeps a file; false when the browser does not. */
 export async function keep(mark: Mark, file: File): Promise<boolean> {
-  unstored.set(mark.key, { mark, file });
+  if (!mayStore(mark.user_id)) return false;
+  const kept = { mark, file };
+  added.set(mark.key, kept);
+  unstored.set(mark.key, kept);
   if (file.size > KEPT_BYTES_MAX) return false;
   return within("readwrite", (deal) => {
     deal.objectStore(FILES).put(file, mark.key);
@@ -68,7 +82,7 @@ export async function keep(mark: Mark, file: File): Promise<boolean> {
 
 /** Writes down what has changed of a file that is kept. */
 export async function note(key: string, change: Partial<Mark>): Promise<void> {
-  const held = unstored.get(key);
+  const held = added.get(key);
   if (held) held.mark = { ...held.mark, ...change };
   await within("readwrite", (deal) => {
     const marks = deal.objectStore(MARKS);
@@ -79,6 +93,7 @@ export async function note(key: string, change: Partial<Mark>): Promise<void> {
 }
 
 export async function forget(key: string): Promise<void> {
+  added.delete(key);
   unstored.delete(key);
   await within("readwrite", (deal) => {
     deal.objectStore(FILES).delete(key);
@@ -87,7 +102,7 @@ export async function forget(key: string): Promise<void> {
 }
 
 /** A kept file with what is known of it. */
-export async function find(key: string): Promise<{ mark: Mark; file: File } | null> {
+export async function find(key: string): Promise<Kept | null> {
   const held = unstored.get(key);
   if (held) return held;
   try {
@@ -102,8 +117,43 @@ export async function find(key: string): Promise<{ mark: Mark; file: File } | nu
 /** All that somebody has not sent yet, in the order in which it was added. What is too old is forgotten. */
 export async function list(userId: string, nowMs: number): Promise<Mark[]> {
   const stored = await within<Mark[]>("readonly", (deal) => deal.objectStore(MARKS).getAll()).catch(() => []);
-  const all = [...stored, ...[...unstored.values()].map(({ mark }) => mark)];
+  const all = [...stored.filter(({ key }) => !unstored.has(key)), ...[...unstored.values()].map(({ mark }) => mark)];
   const isOld = (mark: Mark) => nowMs - mark.added_ms > KEPT_MS;
   await Promise.all(all.filter(isOld).map((mark) => forget(mark.key)));
   return all.filter((mark) => mark.user_id === userId && !isOld(mark)).sort((a, b) => a.added_ms - b.added_ms);
+}
+
+type OfUser = (userId: string) => boolean;
+
+/** Removes the stored files of some users in one transaction, and returns them. */
+export async function removeStored(isRemoved: OfUser): Promise<Kept[]> {
+  const removed: Kept[] = [];
+  await within("readwrite", (deal) => {
+    const [marks, files] = [deal.objectStore(MARKS), deal.objectStore(FILES)];
+    const all: IDBRequest<Mark[]> = marks.getAll();
+    all.onsuccess = () => {
+      for (const mark of all.result.filter(({ user_id }) => isRemoved(user_id))) {
+        const found: IDBRequest<File | undefined> = files.get(mark.key);
+        found.onsuccess = () => found.result && removed.push({ mark, file: found.result });
+        files.delete(mark.key);
+        marks.delete(mark.key);
+      }
+    };
+    return all;
+  }).catch(() => undefined);
+  return removed;
+}
+
+/** Empties this page's memory and removes the stored files of some users. Returns those of the users that `isReturned` selects. */
+export async function takeAll(isRemoved: OfUser, isReturned: OfUser): Promise<Kept[]> {
+  const taken = new Map([...added].filter(([, { mark }]) => isReturned(mark.user_id)));
+  added.clear();
+  unstored.clear();
+  for (const { mark, file } of await removeStored(isRemoved)) {
+    if (taken.has(mark.key) || !isReturned(mark.user_id)) continue;
+    // The browser keeps a removed file on the disk for as long as the page refers to it.
+    const content = await file.arrayBuffer().catch(() => null);
+    if (content) taken.set(mark.key, { mark, file: new File([content], file.name, { type: file.type }) });
+  }
+  return [...taken.values()];
 }

@@ -13,6 +13,7 @@ import { CertificateHelp } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { errorField, useSubmit } from "./fields";
 import { deviceName } from "./LoginPage";
+import { SharedComputer } from "./SharedComputer";
 
 export default function InvitePage({
   server,
@@ -72,6 +73,7 @@ export default function InvitePage({
     >
       <form onSubmit={submit} noValidate>
         <AccountFields {...account} error={error} minChars={server.min_password_chars} />
+        <SharedComputer />
         {error && !["username", "display_name", "password"].includes(errorField(error) ?? "") ? (
           <ErrorNote error={error} />
         ) : null}

@@ -14,6 +14,8 @@ import { lazyPart } from "../ui/part";
 import { CertificateHelp } from "./CertificateHelp";
 import { Frame } from "./Frame";
 import { useSubmit } from "./fields";
+import { SessionNotes } from "./SessionNotes";
+import { SharedComputer } from "./SharedComputer";
 
 const Rescue = lazyPart(async () => (await Promise.all([import("./Rescue"), needTexts("setup")]))[0]);
 
@@ -58,11 +60,7 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
       }
     >
       <form onSubmit={submit}>
-        {getEndReason() === "expired" && !error && code === null ? (
-          <div className="hf-note" data-tone="warn" role="status">
-            {t("login.expired")}
-          </div>
-        ) : null}
+        <SessionNotes hasExpired={getEndReason() === "expired" && !error && code === null} />
         <TextInput
           label={t("login.username")}
           autoComplete="username"
@@ -90,6 +88,7 @@ export function LoginPage({ server, onDone }: { server: ServerInfo; onDone: (sig
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
         {entry && code !== null ? <entry.CodeField value={code} onChange={setCode} error={error} /> : null}
+        <SharedComputer />
         {left > 0 ? (
           <div className="hf-note" data-tone="warn" role="status">
             {t("login.wait", { count: left })}

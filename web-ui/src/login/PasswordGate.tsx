@@ -1,9 +1,8 @@
 // Shown instead of the chat while the account has an expired password, or one that an administrator chose.
 import { Button } from "@mantine/core";
 import { useTranslation } from "react-i18next";
-import * as calls from "../api/calls";
-import { setToken } from "../api/session";
 import type { Me, ServerInfo } from "../api/types";
+import { signOut } from "../session/sign-out";
 import { ChangePassword } from "./ChangePassword";
 import { Frame } from "./Frame";
 
@@ -13,7 +12,7 @@ export default function PasswordGate({ server, me, onDone }: { server: ServerInf
   return (
     <Frame title={t(`password.${cause}_title`)} subtitle={t(`password.${cause}_intro`)}>
       <ChangePassword username={me.user.username} minChars={server.min_password_chars} onDone={onDone}>
-        <Button variant="subtle" onClick={() => void calls.logout().finally(() => setToken(null))}>
+        <Button variant="subtle" onClick={signOut}>
           {t("common.logout")}
         </Button>
       </ChangePassword>

@@ -1,4 +1,6 @@
 // Which emoji mean the same, and which ones somebody uses most in this browser.
+import { sessionData } from "../session/data";
+
 const KEY = "holdfast.reactions";
 /** With these most is said. */
 export const COMMON = ["👍", "❤️", "😂", "🎉", "👏", "🙏", "✅", "👀", "💪", "😮", "😢", "🤔"] as const;
@@ -13,7 +15,7 @@ type Counts = Record<string, number>;
 
 function counts(): Counts {
   try {
-    return JSON.parse(localStorage.getItem(KEY) ?? "{}") as Counts;
+    return JSON.parse(sessionData.get(KEY) ?? "{}") as Counts;
   } catch {
     return {};
   }
@@ -25,11 +27,7 @@ export function used(emoji: string): void {
   held[emoji] = (held[emoji] ?? 0) + 1;
   const fading = held[emoji] > COUNT_MAX;
   const next = Object.entries(held).map(([name, count]) => [name, fading ? Math.floor(count / 2) : count] as const);
-  try {
-    localStorage.setItem(KEY, JSON.stringify(Object.fromEntries(next.filter(([, count]) => count > 0))));
-  } catch {
-    // Without storage the common ones are offered.
-  }
+  sessionData.set(KEY, JSON.stringify(Object.fromEntries(next.filter(([, count]) => count > 0))));
 }
 
 /** The most used ones, filled up with common ones. */

@@ -4,12 +4,13 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { here } from "../api/nodes";
 import { useServer } from "../chat/server";
-import { useTicket } from "../files/address";
+import { useFileLink } from "../files/access/open";
 import { bytes } from "../i18n/bytes";
 import { CaDownload, CertificateHelp, Fingerprint } from "../login/CertificateHelp";
+import { ErrorNote } from "../ui/feedback";
 import { Icon } from "../ui/icons";
 import { Code, Connect } from "./Connect";
-import { appAddress, type Notices } from "./calls";
+import { APP_TARGET, type Notices } from "./calls";
 import { type Android, guessMake, MAKES, type Make, runsApp } from "./makes";
 import { type Control, Lines, Section, Sketch, Step } from "./parts";
 
@@ -117,17 +118,14 @@ function Steps({ notices, make, inHand }: { notices: Notices; make: Android; inH
 
 function AppFile({ app }: { app: NonNullable<Notices["app"]> }) {
   const { t } = useTranslation();
-  const ticket = useTicket();
+  const [error, setError] = useState<unknown>(null);
+  const link = useFileLink({ ...app, target: APP_TARGET }, "save", setError);
   return (
-    <Button
-      component="a"
-      variant="default"
-      href={ticket ? appAddress(ticket) : undefined}
-      download={app.name}
-      loading={!ticket}
-      leftSection={<Icon name="down" size={16} />}
-    >
-      {t("phones.app.download", { size: bytes(app.bytes) })}
-    </Button>
+    <>
+      <Button component="a" variant="default" {...link} leftSection={<Icon name="down" size={16} />}>
+        {t("phones.app.download", { size: bytes(app.bytes) })}
+      </Button>
+      <ErrorNote error={error} />
+    </>
   );
 }

@@ -1,6 +1,5 @@
 // What the page of one's phones asks of the server.
 import { http, unwrap } from "../api/client";
-import { here } from "../api/nodes";
 import type { components } from "../api/schema";
 import type { Whole } from "../api/types";
 
@@ -16,4 +15,4 @@ export const NOTICES = { queryKey: ["notices"] };
 export const notices = async () => (await unwrap(http.GET(`${V1}/me/notices`))) as Notices;
 export const wish = (body: Wishes) => unwrap(http.PUT(`${V1}/me/notices`, { body }));
 export const add = (device: string) => unwrap(http.POST(`${V1}/me/phones`, { body: { device } }));
-export const appAddress = (ticket: string) => `${here()}${V1}/phones/app?ticket=${encodeURIComponent(ticket)}`;
+export const APP_TARGET = `${V1}/phones/app`;

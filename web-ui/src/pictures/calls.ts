@@ -1,6 +1,5 @@
 // What pictures of people and channels ask of the server.
 import { http, unwrap } from "../api/client";
-import { here } from "../api/nodes";
 
 const V1 = "/api/v1";
 
@@ -18,6 +17,5 @@ export const removePicture = (of: Owner) =>
     ? unwrap(http.DELETE(`${V1}/users/{user_id}/picture`, { params: { path: of } }))
     : unwrap(http.DELETE(`${V1}/channels/{channel_id}/picture`, { params: { path: of } }));
 
-/** The address of a picture: another one has another address, so the browser keeps it. */
-export const addressOf = (id: string, picture: string, ticket: string) =>
-  `${here()}${V1}/pictures/${id}/${picture}?ticket=${encodeURIComponent(ticket)}`;
+/** The path of a picture: another one has another path, so the browser keeps it. */
+export const targetOf = (id: string, picture: string) => `${V1}/pictures/${id}/${picture}`;

@@ -4,14 +4,14 @@ import { useTranslation } from "react-i18next";
 import { lineOf } from "../chat/excerpt";
 import { useMentionLabels, useNames, useTitles } from "../chat/names";
 import { useGo } from "../chat/router";
-import { useTicket } from "../files/address";
+import { FileLink } from "../files/access/FileLink";
 import { bytes } from "../i18n/bytes";
 import { shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
 import { channelOf } from "../store/place";
 import { message } from "../threads/calls";
 import { useErrorText } from "../ui/error-text";
-import { fileAddress, type Plan } from "./calls";
+import { fileTarget, type Plan } from "./calls";
 import { PlanActions } from "./PlanActions";
 
 interface Props {
@@ -95,15 +95,14 @@ function Quoted({ channelId, seq }: { channelId: string; seq: number }) {
 }
 
 function Files({ plan }: { plan: Plan }) {
-  const ticket = useTicket();
   return (
     <div className="pl-files">
       {plan.files?.map((file, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: the same content may be attached twice
-        <a key={index} href={ticket ? fileAddress(plan.id, file.id, ticket) : undefined} download={file.name}>
+        <FileLink key={index} file={{ ...file, target: fileTarget(plan.id, file.id) }} action="save">
           <span dir="auto">{file.name}</span>
           <small>{bytes(file.bytes)}</small>
-        </a>
+        </FileLink>
       ))}
     </div>
   );

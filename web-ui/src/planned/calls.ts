@@ -1,7 +1,6 @@
 // What is asked of the server about what is put off.
 import { http, unwrap } from "../api/client";
 import { idQuery, sendWithIds } from "../api/message-id";
-import { here } from "../api/nodes";
 import type { components } from "../api/schema";
 
 const V1 = "/api/v1";
@@ -30,5 +29,4 @@ export const edit = ({ id, version }: Plan, body: components["schemas"]["Planned
 export const reschedule = (id: string, at_ms: number) =>
   unwrap(http.PUT(`${V1}/planned/{plan_id}/time`, { ...one(id), body: { at_ms } }));
 export const sendNow = (id: string) => unwrap(http.POST(`${V1}/planned/{plan_id}/send`, one(id)));
-export const fileAddress = (id: string, fileId: string, ticket: string) =>
-  `${here()}${V1}/planned/${id}/files/${fileId}?${new URLSearchParams({ ticket })}`;
+export const fileTarget = (id: string, fileId: string) => `${V1}/planned/${id}/files/${fileId}`;

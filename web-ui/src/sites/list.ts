@@ -3,21 +3,22 @@ import { clean } from "../api/nodes";
 import type { components } from "../api/schema";
 import { currentSite, SITES_KEY } from "../api/site";
 import { isEmbedded } from "../embed/mode";
-import { attempt } from "../store/keep";
+import { attempt } from "../session/attempt";
+import { sessionData } from "../session/data";
 
 export type Site = components["schemas"]["UserSite"];
 
 const cleaned = (list: readonly Site[]): Site[] => list.map((site) => ({ ...site, addresses: clean(site.addresses) }));
 
 /** The stored list belongs to the browser's ordinary sign-in. */
-let sites = isEmbedded ? [] : attempt(() => cleaned(JSON.parse(localStorage.getItem(SITES_KEY) ?? "[]")), []);
+let sites = isEmbedded ? [] : attempt(() => cleaned(JSON.parse(sessionData.get(SITES_KEY) ?? "[]")), []);
 
 export const knownSites = (): readonly Site[] => sites;
 
 export const addressesOf = (list: readonly Site[]): string[] => list.flatMap((site) => site.addresses);
 
 const ADMITTED_KEY = "holdfast.sites.admitted";
-const admitted = () => attempt(() => localStorage.getItem(ADMITTED_KEY)?.split(" "), undefined) ?? [];
+const admitted = () => sessionData.get(ADMITTED_KEY)?.split(" ") ?? [];
 
 /** Whether the session has worked at other sites, but never at this one. */
 export const isFirstVisit = (): boolean => sites.length > 0 && !admitted().includes(String(currentSite()));
@@ -27,10 +28,7 @@ export function setSites(list: readonly Site[]): void {
   sites = cleaned(list);
   if (isEmbedded) return;
   const numbers = list.length > 0 ? new Set([...admitted(), String(currentSite())]) : [];
-  attempt(() => localStorage.setItem(ADMITTED_KEY, [...numbers].join(" ")), undefined);
-  attempt(
-    () =>
-      list.length > 0 ? localStorage.setItem(SITES_KEY, JSON.stringify(sites)) : localStorage.removeItem(SITES_KEY),
-    undefined,
-  );
+  sessionData.set(ADMITTED_KEY, [...numbers].join(" "));
+  if (list.length > 0) sessionData.set(SITES_KEY, JSON.stringify(sites));
+  else sessionData.remove(SITES_KEY);
 }

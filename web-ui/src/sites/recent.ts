@@ -1,18 +1,21 @@
 // What this browser sent, edited or deleted and is not yet safe at another site. A site acknowledges it before any other site has it,
-// so it is kept in localStorage, one key for each message, where every tab and the next page find it.
+// so it is kept in `sessionData`, one key for each message, where every tab and the next page find it.
+
+import { onSessionEnd } from "../api/session";
 import { currentSite } from "../api/site";
 import type { Message } from "../api/types";
 import { isEmbedded } from "../embed/mode";
 import * as shelf from "../files/shelf";
 import type { Outgoing } from "../forward/calls";
-import { attempt, loadOutbox } from "../store/keep";
+import { attempt } from "../session/attempt";
+import { sessionData } from "../session/data";
+import { loadOutbox } from "../store/keep";
 import type { LiveStore } from "../store/live";
 import { samePlace } from "../store/place";
 import type { OutboxItem } from "../store/state";
 import { type Change, originOf, refOf } from "./refs";
 import { type Safety, safety } from "./safety";
 
-/** Signing out of the ordinary client removes all of its records. */
 const PREFIX = isEmbedded ? "holdfast.embed.recent." : "holdfast.recent.";
 /** Even what is safe stays for a minute, and the time that it takes to notice a silent site: the page may move to a third one. */
 const KEPT_MS_MIN = 75_000;
@@ -36,10 +39,12 @@ export interface Recent {
   item?: OutboxItem | undefined;
 }
 
-/** Records that the storage has refused. */
-const unstored = new Map<string, Recent>();
 let latest: Recent | undefined;
 let history: string | undefined;
+
+onSessionEnd(() => {
+  latest = undefined;
+});
 
 export function setHistory(current: string | undefined): void {
   history = current;
@@ -48,7 +53,7 @@ export function setHistory(current: string | undefined): void {
 const keyOf = ({ sender_id, client_id }: Change) => `${PREFIX}${sender_id}.${client_id}`;
 
 function read(key: string): Recent | undefined {
-  const found = unstored.get(key) ?? attempt(() => JSON.parse(localStorage.getItem(key) ?? "") as Recent | null, null);
+  const found = attempt(() => JSON.parse(sessionData.get(key) ?? "") as Recent | null, null);
   return found?.message ? found : undefined;
 }
 
@@ -62,18 +67,13 @@ function write(message: Message, item: OutboxItem | undefined): void {
     message: { ...refOf(message), body, mentions, edited_ms, deleted_ms },
     item,
   };
-  try {
-    localStorage.setItem(keyOf(message), JSON.stringify(latest));
-    unstored.delete(keyOf(message));
-  } catch {
-    unstored.set(keyOf(message), latest);
-  }
+  sessionData.set(keyOf(message), JSON.stringify(latest));
 }
 
 /** The records of one user, or of all. */
 export function listRecent(userId?: string): Recent[] {
-  const keys = new Set([...attempt(() => Object.keys(localStorage), []), ...unstored.keys()]);
-  return [...keys]
+  return sessionData
+    .keys()
     .filter((key) => key.startsWith(userId ? `${PREFIX}${userId}.` : PREFIX))
     .flatMap((key) => read(key) ?? []);
 }
@@ -89,8 +89,7 @@ export function writtenHere(userId: string): Change[] {
 export function forgetRecent({ message, item, at_ms }: Recent): void {
   const key = keyOf(message);
   if (read(key)?.at_ms !== at_ms) return;
-  unstored.delete(key);
-  attempt(() => localStorage.removeItem(key), undefined);
+  sessionData.remove(key);
   if (!item?.files || loadOutbox(message.sender_id).some(({ client_id }) => client_id === item.client_id)) return;
   for (const file of item.files) void shelf.forget(file.key);
 }

@@ -5,7 +5,6 @@ import { here } from "../api/nodes";
 import { serverInfo } from "../api/server-info";
 import { getToken, subscribeToken } from "../api/session";
 import { currentSite, isAwaitingSession, setAwaitingSession, WRONG_SITE } from "../api/site";
-import { isEmbedded } from "../embed/mode";
 import type { LiveStore } from "../store/live";
 import { markOutdated } from "../ui/fresh-page";
 import { announceReconnection } from "../ui/reconnection";
@@ -16,7 +15,7 @@ import { moveTo } from "./move";
 import { Outage } from "./outage";
 import type { Target } from "./probe";
 import { isComposing, isQuiet } from "./quiet";
-import { expireRecent, forgetRecent, listRecent } from "./recent";
+import { expireRecent, listRecent } from "./recent";
 import { chooseTakeover, hasStayed } from "./rules";
 import { noteSafety, safety } from "./safety";
 
@@ -67,8 +66,6 @@ class SiteWatch {
     setSites([]);
     safety.put(null);
     setAwaitingSession(false);
-    // A frame renews its session, and other frames may have other users.
-    if (!isEmbedded) for (const record of listRecent()) forgetRecent(record);
   }
 
   private tick(): void {

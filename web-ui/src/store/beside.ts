@@ -1,6 +1,7 @@
-// Keeps the quote, the request to confirm and "also send to channel" of each draft in localStorage, so that they outlive the page
+// Keeps the quote, the request to confirm and "also send to channel" of each draft in `sessionData`, so that they outlive the page
 // as its text and files do.
-import { attempt } from "./keep";
+import { attempt } from "../session/attempt";
+import { sessionData } from "../session/data";
 import type { Beside } from "./state";
 
 const prefixOf = (userId: string) => `holdfast.beside.${userId}.`;
@@ -10,18 +11,16 @@ export function saveBeside(userId: string, channelId: string, beside: Beside): v
   const isEmpty = !Object.values({ ...beside, quote_site: null }).some(Boolean);
   // What the quoted message itself quotes is not shown, and may expire sooner.
   const quote = beside.quote && { ...beside.quote, quote: undefined };
-  attempt(
-    () => (isEmpty ? localStorage.removeItem(key) : localStorage.setItem(key, JSON.stringify({ ...beside, quote }))),
-    undefined,
-  );
+  if (isEmpty) sessionData.remove(key);
+  else sessionData.set(key, JSON.stringify({ ...beside, quote }));
 }
 
 /** By conversation or thread. What cannot be read is skipped. */
 export function loadBeside(userId: string): Record<string, Beside> {
   const prefix = prefixOf(userId);
   const found: Record<string, Beside> = {};
-  for (const key of attempt(() => Object.keys(localStorage), []).filter((key) => key.startsWith(prefix))) {
-    const beside = attempt(() => JSON.parse(localStorage.getItem(key) ?? "null") as Beside | null, null);
+  for (const key of sessionData.keys().filter((key) => key.startsWith(prefix))) {
+    const beside = attempt(() => JSON.parse(sessionData.get(key) ?? "null") as Beside | null, null);
     if (beside) found[key.slice(prefix.length)] = beside;
   }
   return found;

@@ -1,17 +1,13 @@
-// What must survive a reload: drafts and unsent messages, in localStorage, one key each so that tabs never overwrite
+// What must survive a reload: drafts and unsent messages, in `sessionData`, one key each so that tabs never overwrite
 // each other's work. When storage is forbidden or full the page still works, only without this safety.
+
+import { onSessionEnd } from "../api/session";
 import { currentSite, isThisSite } from "../api/site";
+import { attempt } from "../session/attempt";
+import { mayStore, sessionData } from "../session/data";
 import type { OutboxItem } from "./state";
 
 const outboxPrefix = (userId: string) => `holdfast.outbox.${userId}.`;
-
-export function attempt<T>(act: () => T, otherwise: T): T {
-  try {
-    return act();
-  } catch {
-    return otherwise;
-  }
-}
 
 /** Names this tab, also after a reload. */
 const TAB = "holdfast.tab";
@@ -57,10 +53,14 @@ const shown = new Map<string, { key: string; draft: Draft }>();
 /** The drafts of this page: storage may be full or forbidden. */
 const own = new Map<string, Draft>();
 
+onSessionEnd(() => {
+  for (const held of [written, shown, own]) held.clear();
+});
+
 const draftPlace = (userId: string, place: string) => `holdfast.draft.${userId}.${place}@`;
 
 function readDraft(key: string): Draft | null {
-  const found = attempt(() => JSON.parse(localStorage.getItem(key) ?? "null") as Draft | null, null);
+  const found = attempt(() => JSON.parse(sessionData.get(key) ?? "null") as Draft | null, null);
   return typeof found?.text === "string" ? found : null;
 }
 
@@ -69,7 +69,8 @@ export function loadDraft(userId: string, place: string): string {
   const prefix = draftPlace(userId, place);
   const mine = own.get(prefix) ?? readDraft(prefix + tab);
   if (mine || written.has(prefix)) return mine?.text ?? "";
-  const others = attempt(() => Object.keys(localStorage), [])
+  const others = sessionData
+    .keys()
     .filter((key) => key.startsWith(prefix))
     .map((key) => ({ key, draft: readDraft(key) }));
   let newest: { key: string; draft: Draft } | null = null;
@@ -78,7 +79,7 @@ export function loadDraft(userId: string, place: string): string {
     // What the server has comes from there.
     const isSaved = draft.text === draft.seen?.body && isThisSite(draft.site);
     if (!draft.taken && !isSaved && draft.ms > (newest?.draft.ms ?? 0)) newest = { key, draft };
-    if (draft.taken && draft.ms < Date.now() - TAKEN_KEPT_MS) attempt(() => localStorage.removeItem(key), undefined);
+    if (draft.taken && draft.ms < Date.now() - TAKEN_KEPT_MS) sessionData.remove(key);
   }
   if (newest) shown.set(prefix, newest);
   return newest?.draft.text ?? "";
@@ -96,11 +97,12 @@ export function draftIn(userId: string, place: string): Origin & { text: string 
 /** The places in which this tab has a draft. */
 export function draftPlaces(userId: string): string[] {
   const [begin, end] = [`holdfast.draft.${userId}.`, `@${tab}`];
-  const keys = attempt(() => Object.keys(localStorage), []).filter((key) => key.startsWith(begin) && key.endsWith(end));
+  const keys = sessionData.keys().filter((key) => key.startsWith(begin) && key.endsWith(end));
   return keys.map((key) => key.slice(begin.length, -end.length));
 }
 
 export function saveDraft(userId: string, place: string, text: string, origin: Origin = draftIn(userId, place)): void {
+  if (!mayStore(userId)) return;
   const prefix = draftPlace(userId, place);
   const { seen, sent } = origin;
   const draft: Draft = { text, ms: Date.now(), ...(seen?.body ? { seen } : {}), ...(sent ? { sent } : {}) };
@@ -117,38 +119,25 @@ export function saveDraft(userId: string, place: string, text: string, origin: O
   shown.delete(prefix);
   if (none) own.delete(prefix);
   else own.set(prefix, draft);
-  attempt(() => {
-    if (same) localStorage.setItem(other.key, JSON.stringify({ ...other.draft, taken: true }));
-    if (none) localStorage.removeItem(prefix + tab);
-    else localStorage.setItem(prefix + tab, JSON.stringify(draft));
-  }, undefined);
+  if (same) sessionData.set(other.key, JSON.stringify({ ...other.draft, taken: true }));
+  if (none) sessionData.remove(prefix + tab);
+  else sessionData.set(prefix + tab, JSON.stringify(draft));
 }
 
-/** Unsent messages that the storage refused, by key. They still outlive the end of a session. */
-const unstored = new Map<string, OutboxItem>();
-
 export function saveOutboxItem(userId: string, item: OutboxItem): void {
-  const key = outboxPrefix(userId) + item.client_id;
-  try {
-    localStorage.setItem(key, JSON.stringify(item));
-    unstored.delete(key);
-  } catch {
-    unstored.set(key, item);
-  }
+  sessionData.set(outboxPrefix(userId) + item.client_id, JSON.stringify(item));
 }
 
 export function removeOutboxItem(userId: string, clientId: string): void {
-  const key = outboxPrefix(userId) + clientId;
-  unstored.delete(key);
-  attempt(() => localStorage.removeItem(key), undefined);
+  sessionData.remove(outboxPrefix(userId) + clientId);
 }
 
 /** The unsent messages of a former page or session, oldest first; what cannot be read is skipped. */
 export function loadOutbox(userId: string): OutboxItem[] {
-  const keys = new Set([...attempt(() => Object.keys(localStorage), []), ...unstored.keys()]);
-  return [...keys]
+  return sessionData
+    .keys()
     .filter((key) => key.startsWith(outboxPrefix(userId)))
-    .map((key) => unstored.get(key) ?? attempt(() => JSON.parse(localStorage.getItem(key) ?? ""), null))
+    .map((key) => attempt(() => JSON.parse(sessionData.get(key) ?? ""), null))
     .filter((item): item is OutboxItem => typeof item?.client_id === "string" && typeof item.body === "string")
     .sort((a, b) => a.created_ms - b.created_ms);
 }

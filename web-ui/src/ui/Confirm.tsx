@@ -1,6 +1,6 @@
 // Asks before something that cannot simply be undone, naming its consequence. Stays open with the error when it fails.
 import { Button, Modal } from "@mantine/core";
-import { useRef, useState } from "react";
+import { type ReactNode, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ErrorNote } from "./feedback";
 
@@ -15,7 +15,7 @@ export function Confirm({
 }: {
   opened: boolean;
   title: string;
-  text: string;
+  text: ReactNode;
   confirm: string;
   /** Nothing is lost by it: the question is only whether it is meant. */
   calm?: boolean;
@@ -47,7 +47,7 @@ export function Confirm({
       closeButtonProps={{ "aria-label": t("common.close") }}
     >
       <div className="hf-stack">
-        <span>{held.current.text}</span>
+        <div>{held.current.text}</div>
         <ErrorNote error={error} />
         <div className="hf-row" data-end>
           <Button variant="default" onClick={close} data-autofocus={calm ? undefined : true}>

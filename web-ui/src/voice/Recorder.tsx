@@ -2,9 +2,12 @@
 import { Button } from "@mantine/core";
 import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { newClientId } from "../../../sdk/typescript/src/client-id";
 import { ApiError } from "../api/errors";
+import { getEndReason } from "../api/session";
 import { Player } from "../files/Player";
 import { useSubmit } from "../login/fields";
+import { holdFiles } from "../session/forget";
 import { type LiveStore, useStore } from "../store/live";
 import { ErrorNote } from "../ui/feedback";
 import { type Recording, record, SECONDS_MAX } from "./recording";
@@ -32,15 +35,32 @@ export function Recorder(props: Props) {
   return <Take key={take} onAgain={() => setTake(take + 1)} {...props} />;
 }
 
-function useRecording() {
+/** Keeps a recording whose session has ended, as a file attached to the conversation's draft. */
+function holdRecording(user_id: string, channel_id: string, recording: Promise<File>): void {
+  const mark = {
+    key: newClientId(),
+    user_id,
+    channel_id,
+    added_ms: Date.now(),
+    upload: null,
+    message: null,
+    local: true,
+  };
+  holdFiles(recording.then((file) => [{ mark, file }]));
+}
+
+/** `onInterrupted` gets what was recorded if the session ends without the user's doing. */
+function useRecording(onInterrupted: (recording: Promise<Recording>) => void) {
+  const interrupted = useRef(onInterrupted);
   const [seconds, setSeconds] = useState<number | null>(null);
   const [outcome, setOutcome] = useState<{ address?: string; error?: unknown } | null>(null);
   const finish = useRef<() => Promise<Recording | null>>(async () => null);
   useEffect(() => {
     const end = new AbortController();
-    let [timer, address, isMounted] = [0, "", true];
+    let [timer, address, isMounted, hasBegun] = [0, "", true, false];
     const countSeconds = () => {
       const startMs = Date.now();
+      hasBegun = true;
       timer = window.setInterval(() => setSeconds(Math.floor((Date.now() - startMs) / 1_000)), 200);
     };
     const recording = record(end.signal, countSeconds).finally(() => clearInterval(timer));
@@ -60,6 +80,7 @@ function useRecording() {
       isMounted = false;
       end.abort();
       URL.revokeObjectURL(address);
+      if (hasBegun && getEndReason() === "expired") interrupted.current(recording);
     };
   }, []);
   return { seconds, outcome, finish: () => finish.current() };
@@ -68,12 +89,15 @@ function useRecording() {
 function Take({ channelId, onClose, onAgain }: Props & { onAgain: () => void }) {
   const { t } = useTranslation();
   const store = useStore();
-  const { seconds, outcome, finish } = useRecording();
+  const fileOf = ({ wav, seconds }: Recording) =>
+    new File([wav], `${t("capture.voice_name", { seconds })}.wav`, { type: wav.type });
+  const { seconds, outcome, finish } = useRecording((recording) =>
+    holdRecording(store.get().me.id, channelId, recording.then(fileOf)),
+  );
   const { busy, error, submit } = useSubmit(async () => {
     const recording = await finish();
     if (!recording) return;
-    const name = `${t("capture.voice_name", { seconds: recording.seconds })}.wav`;
-    await sendAlone(store, channelId, new File([recording.wav], name, { type: recording.wav.type }));
+    await sendAlone(store, channelId, fileOf(recording));
     onClose();
   });
   const status = seconds === null ? t("capture.allow") : t("capture.recording", { seconds, max: SECONDS_MAX });
@@ -86,7 +110,7 @@ function Take({ channelId, onClose, onAgain }: Props & { onAgain: () => void }) 
         </label>
       )}
       {outcome?.address ? (
-        <Player kind="audio" name={t("capture.voice")} address={outcome.address} onFail={() => undefined} />
+        <Player kind="audio" name={t("capture.voice")} source={{ blob: outcome.address }} onFail={() => undefined} />
       ) : null}
       {outcome && (seconds ?? 0) >= SECONDS_MAX - 1 ? (
         <span role="status">{t("capture.limit", { max: SECONDS_MAX })}</span>

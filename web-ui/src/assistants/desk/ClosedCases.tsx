@@ -5,12 +5,12 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Avatar } from "../../chat/Avatar";
 import { renderMarkdown } from "../../chat/markdown";
-import { useTicket } from "../../files/address";
+import { FileLink } from "../../files/access/FileLink";
 import { bytes } from "../../i18n/bytes";
 import { lately, shortDate } from "../../i18n/format";
 import { More } from "../../ui/More";
 import { applyAnswerRules } from "../answer-html";
-import { type CaseMessage, type ClosedCase, caseFileUrl, listCaseMessages, listClosedCases } from "../calls";
+import { type CaseMessage, type ClosedCase, caseFileTarget, listCaseMessages, listClosedCases } from "../calls";
 import { TextButton } from "../parts";
 
 /** Every request is audited, so none is repeated in the background. */
@@ -76,19 +76,18 @@ function Messages({ streamId }: { streamId: string }) {
   const { found, items, isEmpty } = usePages(["case-messages", streamId], (cursor) =>
     listCaseMessages(streamId, cursor),
   );
-  const ticket = useTicket();
   return (
     <div className="as-closed">
       <More found={found} />
       {isEmpty ? t("helpdesk.no_messages") : null}
       {[...items].reverse().map((item) => (
-        <Entry key={item.message.id} item={item} ticket={ticket} />
+        <Entry key={item.message.id} item={item} />
       ))}
     </div>
   );
 }
 
-function Entry({ item: { message, sender_name }, ticket }: { item: CaseMessage; ticket: string | null }) {
+function Entry({ item: { message, sender_name } }: { item: CaseMessage }) {
   const { t } = useTranslation();
   const [showsThread, setShowsThread] = useState(false);
   const { body, automatic, files, thread } = message;
@@ -105,14 +104,9 @@ function Entry({ item: { message, sender_name }, ticket }: { item: CaseMessage; 
       <div className="ch-body" dangerouslySetInnerHTML={{ __html: html }} />
       {files?.map((file) => (
         <div className="ch-body" key={`${file.id} ${file.name}`}>
-          <a
-            href={ticket ? caseFileUrl(message, file.id, ticket) : undefined}
-            download={file.name}
-            target="_blank"
-            rel="noreferrer"
-          >
+          <FileLink file={{ ...file, target: caseFileTarget(message, file.id) }} action="save">
             {file.name}
-          </a>{" "}
+          </FileLink>{" "}
           <small className="hf-dim">{bytes(file.bytes)}</small>
         </div>
       ))}

@@ -1,29 +1,67 @@
-// Logging out, with a question first when messages are still unsent.
-import { Menu } from "@mantine/core";
+// Signing out. Drafts are saved on the server first, and the user is asked if anything would still be lost.
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import * as calls from "../../api/calls";
-import { setToken } from "../../api/session";
-import { useLive } from "../../store/live";
-import { Icon } from "../../ui/icons";
+import { heldDrafts } from "../../drafts/load";
+import * as shelf from "../../files/shelf";
+import { entries, userOf } from "../../session/data";
+import { signOut } from "../../session/sign-out";
+import { UnsentList } from "../../session/UnsentList";
+import { countUnsent, isAnything, NOTHING, type Unsent } from "../../session/unsent";
+import { type LiveStore, useStore } from "../../store/live";
+import { Confirm } from "../../ui/Confirm";
 import { heldVoiceCalls } from "../../voice-calls/load";
 
-/** Ends the session here even when the server cannot be told: it would end by its own time. */
-export async function logOut(): Promise<void> {
-  heldVoiceCalls()?.leaveCall();
-  try {
-    await calls.logout();
-  } catch {
-    // The token is forgotten either way.
-  }
-  setToken(null);
+/** How long a sign-out waits for drafts and messages that are on their way. */
+const SAVE_MS_MAX = 3_000;
+const POLL_MS = 50;
+
+/** What is unsent in any tab, after a try to save it. */
+async function findUnsent(store: LiveStore): Promise<Unsent> {
+  const keeper = heldDrafts()?.keeperOf(store);
+  keeper?.flush();
+  const isBusy = () => keeper?.isSaving || store.get().outbox.some(({ status }) => status === "sending");
+  const deadline = Date.now() + SAVE_MS_MAX;
+  while (isBusy() && store.get().link.status === "online" && Date.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  const { id } = store.get().me;
+  const marks = await shelf.list(id, Date.now());
+  return countUnsent(
+    entries().filter(([key]) => userOf(key) === id),
+    marks,
+  );
 }
 
-export function LogoutItem({ onAsk }: { onAsk: () => void }) {
+async function leave(): Promise<void> {
+  heldVoiceCalls()?.leaveCall();
+  signOut();
+  // The address names a conversation, and may hold a search.
+  window.history.replaceState(null, "", "/");
+}
+
+/** Returns what starts the sign-out, and its question. */
+export function useLogout() {
   const { t } = useTranslation();
-  const unsent = useLive((state) => state.outbox.length);
-  return (
-    <Menu.Item leftSection={<Icon name="logout" size={16} />} onClick={() => (unsent > 0 ? onAsk() : void logOut())}>
-      {t("common.logout")}
-    </Menu.Item>
+  const store = useStore();
+  const [unsent, setUnsent] = useState(NOTHING);
+  const start = async () => {
+    const found = await findUnsent(store);
+    if (isAnything(found)) setUnsent(found);
+    else await leave();
+  };
+  const question = (
+    <Confirm
+      opened={isAnything(unsent)}
+      title={t("logout.unsent_title")}
+      text={
+        <>
+          {t("logout.unsent")}
+          <UnsentList unsent={unsent} />
+        </>
+      }
+      confirm={t("logout.confirm")}
+      onClose={() => setUnsent(NOTHING)}
+      onConfirm={leave}
+    />
   );
+  return [start, question] as const;
 }

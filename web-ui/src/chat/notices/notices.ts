@@ -59,7 +59,7 @@ export function useNotices(): void {
       }
       if (!settings.popups || popupState() !== "allowed") return;
       await untilKnown(store, item.sender_id);
-      if (!store.get().notifications.some(({ id }) => id === item.id)) return;
+      if (end.signal.aborted || !store.get().notifications.some(({ id }) => id === item.id)) return;
       const { titles, names, t } = latest.current;
       const entry = store.get().channels[channelOf(item)];
       const name = names(item.sender_id);

@@ -5,7 +5,8 @@ import { useGo } from "../../chat/router";
 import { bytes } from "../../i18n/bytes";
 import { fullDate } from "../../i18n/format";
 import { ErrorNote } from "../../ui/feedback";
-import { useAddresses } from "../address";
+import { FileLink } from "../access/FileLink";
+import { targetOf } from "../calls";
 import { Download } from "../Download";
 import { FileName } from "../FileName";
 import { hasPreview, isPicture, kindOf } from "../kinds";
@@ -27,7 +28,6 @@ export function Cell({ item, about }: Props) {
   const { t } = useTranslation();
   const go = useGo();
   const { file, message } = item;
-  const addressOf = useAddresses(message);
   const label = `${t("files.open", { name: file.name })}, ${about}, ${dayInMonth(message.created_ms)}`;
   return (
     <li>
@@ -38,7 +38,7 @@ export function Cell({ item, about }: Props) {
         title={`${file.name}\n${about}, ${fullDate(message.created_ms)}`}
         onClick={() => go.picture(item.name)}
       >
-        {isPicture(file) ? <Photo file={file} addressOf={addressOf} width={CELL_PX} cropped /> : null}
+        {isPicture(file) ? <Photo file={file} place={message} width={CELL_PX} cropped /> : null}
       </button>
     </li>
   );
@@ -49,7 +49,7 @@ export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
   const { t } = useTranslation();
   const go = useGo();
   const { file, message } = item;
-  const address = useAddresses(message)?.(file);
+  const target = targetOf(message, file);
   const [error, setError] = useState<unknown>(null);
   const [playing, setPlaying] = useState(false);
   const [unplayable, setUnplayable] = useState(false);
@@ -81,16 +81,16 @@ export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
             >
               <FileName name={file.name} />
             </button>
-          ) : acts && kind === "pdf" && address ? (
-            <a
+          ) : acts && kind === "pdf" ? (
+            <FileLink
               {...name}
-              href={address}
-              target="_blank"
-              rel="noopener noreferrer"
+              file={{ ...file, target }}
+              action="open"
+              onError={setError}
               title={t("files.open_tab", { name: file.name })}
             >
               <FileName name={file.name} />
-            </a>
+            </FileLink>
           ) : (
             <span {...name}>
               <FileName name={file.name} />
@@ -106,7 +106,7 @@ export function Row({ item, about, acts }: Props & { acts: React.ReactNode }) {
         {acts}
       </div>
       {playable && playing ? (
-        <Player kind={playable} name={file.name} address={address} begins onFail={() => setUnplayable(true)} />
+        <Player kind={playable} name={file.name} source={{ target }} begins onFail={() => setUnplayable(true)} />
       ) : null}
       <ErrorNote error={error} />
     </li>

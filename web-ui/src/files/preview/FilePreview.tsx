@@ -6,8 +6,8 @@ import { ApiError, toApiError } from "../../api/errors";
 import type { MessageFile } from "../../api/types";
 import type { Place } from "../../store/place";
 import { ErrorNote, Loading } from "../../ui/feedback";
-import { useAddresses } from "../address";
-import { preview } from "../calls";
+import { FileImage } from "../access/FileImage";
+import { preview, targetOf } from "../calls";
 import { isScan } from "../kinds";
 import { DocumentView } from "./DocumentView";
 import { Pane } from "./Pane";
@@ -49,12 +49,12 @@ function Content({ place, file }: Props) {
 
 /** A BMP or TIFF file whose size the message does not have, because an earlier version received it. */
 function UnmeasuredImage({ place, file }: Props) {
-  const address = useAddresses(place)?.(file, { preview: 1600 });
+  const target = targetOf(place, file, { preview: 1600 });
   const [failed, setFailed] = useState(false);
   if (failed) return <Failure error={new ApiError({ code: "preview_unsupported", status: 422 })} />;
   return (
     <Pane>
-      <img className="fp-image" alt={file.name} src={address} onError={() => setFailed(true)} />
+      <FileImage className="fp-image" alt={file.name} target={target} onFail={() => setFailed(true)} />
     </Pane>
   );
 }
