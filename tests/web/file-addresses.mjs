@@ -9,7 +9,7 @@ import { ask, call, gather, http, signedIn } from "./people.mjs";
 import { passDays, pdf, png, sendFiles, startPlainServer, upload, wav } from "./plain-server.mjs";
 
 const WAIT_MS = 45_000;
-const en = texts("en", "chat", "files", "exports");
+const en = texts("en", "chat", "files", "writing");
 const base = await startPlainServer();
 const browser = await launch({ whole: true });
 let page;
@@ -79,7 +79,7 @@ async function useEveryKind() {
   await until("the export", async () => (await ask(marc.token, "GET", "/exports/current")).job.result);
   await page.locator(".ch-me").click();
   await page.getByRole("menuitem", { name: en.nav.preferences }).click();
-  await page.getByRole("tab").last().click();
+  await page.getByRole("dialog").getByRole("tab", { name: en.writing.tab }).click();
   assert.match(await save(page.locator(".ex-own a[download]")), /^PK/);
   await noteShown();
   await page.keyboard.press("Escape");

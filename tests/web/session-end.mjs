@@ -32,7 +32,7 @@ after(async () => {
 const { olivia, marc } = await gather("en", [["olivia", "Olivia"], ["marc", "Marc"]]);
 let password = "harbour lantern violet 42";
 const channel = (await ask(olivia.token, "POST", "/channels/direct", { user_id: marc.user.id })).channel.id;
-const paths = await sendFiles(olivia.token, channel, { "a.png": png(7), "pay.pdf": pdf(WORD), "talk.wav": wav(2, WORD) }, `a ${WORD} message`);
+const paths = await sendFiles(olivia.token, channel, { "pay.pdf": pdf(WORD), "talk.wav": wav(2, WORD) }, `a ${WORD} message`);
 const fileIds = paths.map((path) => path.split("/").at(-1));
 
 /** The token of the page's session. */
@@ -95,9 +95,14 @@ const allowWrites = () =>
 
 /** Signs in, looks at each file, and leaves an unsent message, a draft and an attachment. */
 async function plant({ isShared = false } = {}) {
+  // A new one each time: the tab's process may still have the last in its memory, and would not ask for it.
+  const [picture] = await sendFiles(olivia.token, channel, { "a.png": png(fileIds.length) });
+  fileIds.push(picture.split("/").at(-1));
   await page.goto(`${base}/c/${channel}`);
   await signIn({ isShared });
-  await until("the picture", () => page.locator(".fi-picture img").evaluate((image) => image.naturalWidth > 0));
+  await page.locator(".fi-picture").last().scrollIntoViewIfNeeded();
+  await until("the picture", () => page.locator(".fi-picture img").last().evaluate((image) => image.naturalWidth > 0));
+  await page.locator("audio").scrollIntoViewIfNeeded();
   await until("the recording's address", () => page.locator("audio").first().evaluate((audio) => audio.src));
   await page.locator("audio").first().evaluate((audio) => audio.play());
   const [tab] = await Promise.all([context.waitForEvent("page"), page.getByRole("link", { name: "pay.pdf" }).click()]);
@@ -158,7 +163,7 @@ step("signing out names what is unsent, and every tab forgets it", async () => {
   await isForgotten(token);
   for (const tab of [page, other]) assert.equal(await tab.getByRole("status").count(), 0);
   await other.close();
-  await page.goto(base + paths[1]);
+  await page.goto(base + paths[0]);
   await isSignedOut();
 });
 
@@ -182,6 +187,7 @@ step("a sign-out without a connection is finished by the next page", async () =>
 step("when the device is signed out, the page holds what is unsent for the same user", async () => {
   await plant();
   await button(en.capture.record).click();
+  await until("a second of sound", () => page.locator(".vo-recorder progress").evaluate((bar) => bar.value >= 1));
   await button(en.capture.stop).click();
   await page.locator(".vo-recorder audio").waitFor();
   await call(marc.token, "DELETE", `/me/sessions/${(await ask(token, "GET", "/me")).session.id}`);

@@ -1,6 +1,6 @@
 // Empties the browser's HTTP cache of every origin that pictures came from. Only an answer of that origin can do so, so one that
 // does not answer is asked again when the connection returns, and by later pages.
-import { own } from "../api/nodes";
+import { candidates, own } from "../api/nodes";
 import { attempt } from "./attempt";
 
 /** The origins other than the page's own that this session has used. */
@@ -11,6 +11,8 @@ export const HTTP_CACHE_KEYS = [USED_KEY, DUE_KEY];
 /** A node that has not answered for so long has been removed. */
 const DUE_MS_MAX = 30 * 86_400_000;
 const RETRY_MS = 30_000;
+/** After this time, only a new page or a new connection asks again. */
+const RETRY_FOR_MS = 3_600_000;
 
 type Origins = Record<string, number>;
 
@@ -34,7 +36,8 @@ export function noteCachedOrigin(origin: string): void {
 }
 
 export function clearHttpCaches(): void {
-  const origins = [own, ...Object.keys(read(USED_KEY))];
+  // Pages of earlier versions have noted no origins.
+  const origins = [own, ...candidates(), ...Object.keys(read(USED_KEY))];
   write(DUE_KEY, { ...read(DUE_KEY), ...Object.fromEntries(origins.map((origin) => [origin, Date.now()])) });
   write(USED_KEY, {});
   clearDueCaches();
@@ -50,6 +53,7 @@ export function clearDueCaches(): void {
         if (latestMs === endedMs) write(DUE_KEY, others);
         return;
       }
+      if (Date.now() - endedMs > RETRY_FOR_MS) return;
       clearTimeout(retry);
       retry = setTimeout(clearDueCaches, RETRY_MS);
     });
