@@ -116,7 +116,7 @@ pub(crate) fn expect(view: &MemoryView, expected: &mut BTreeMap<Key, u64>) {
                 expected.insert(*key, row.id);
             }
             (Key::AddingSwitches(_) | Key::ChosenPassword(_), Value::Reference(row)) => {
-                drop(expected.insert(*key, row.id))
+                expected.insert(*key, row.id);
             }
             (Key::Newcomer(user, channel), _) => assert!(view.get(&Key::Member(*channel, *user)).unwrap().is_some()),
             (Key::RepliesAllowed(id), _) => {
