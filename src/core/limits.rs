@@ -364,3 +364,5 @@ pub const CALL_LISTED_MS_MAX: u64 = 86_400_000;
 pub const READER_CHANGE_LISTED_MAX: usize = 200;
 /// For how long further changes by the same user extend that line, in milliseconds. A bulk change takes several commands.
 pub const READER_CHANGE_MS: u64 = 5 * 60_000;
+/// How old an addition from another site may be for the newcomer to be notified, in milliseconds. A new site receives those of all years.
+pub const NEWCOMER_AGE_MS_MAX: u64 = 7 * 86_400_000;

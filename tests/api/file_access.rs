@@ -32,7 +32,7 @@ async fn an_object_ticket_opens_one_file_for_minutes_and_its_download_resumes() 
     let (_, [first, second]) = two_files(&owner, &member).await;
     let route = format!("/files/object-ticket?path={first}");
     let ticket = key(&member, &route, "ticket").await;
-    let ticketed = format!("{first}?ticket={ticket}");
+    let ticketed = format!("{first}?download=true&ticket={ticket}");
     let download = nobody.send(Call::new("GET", &ticketed)).await;
     assert_eq!((&download.body[..], download.header("cache-control")), (&b"first file"[..], "no-store"));
     assert_eq!(status(&nobody, &format!("{second}?ticket={ticket}"), &[]).await, 401);

@@ -135,7 +135,7 @@ async fn compliance_pages_name_a_private_channel_only_to_its_approver_and_audit_
     ];
     assert!(!json!(answers).to_string().contains("layoffs"), "{answers:?}");
     let listed = server.command(&["hold"]).run().await.stdout;
-    assert!(listed.contains("layoffs") && listed.contains("Case   released\\u001b[8m\n"), "{listed}");
+    assert!(listed.contains("layoffs") && listed.contains("Case  released\\u001b[8m\n"), "{listed}");
 
     for _ in 0..2 {
         let request = second.api.get("/admin/approvals").await.expect(200)["items"][0].take();

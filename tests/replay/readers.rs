@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast::core::chat::history::is_importing;
 use holdfast::core::chat::readers::row::ReaderKind;
 use holdfast::core::command::RULES;
-use holdfast::core::ids::ChannelId;
+use holdfast::core::ids::{ChannelId, UserId};
 use holdfast::core::keys::Key;
-use holdfast::core::rows::{ChannelKind, Value};
-use holdfast::core::view::View as _;
+use holdfast::core::rows::{Channel, ChannelKind, Member, Value};
+use holdfast::core::view::{View as _, ViewExt as _};
 
 use super::Random;
 use super::node::Node;
@@ -60,7 +60,11 @@ fn every_change_of_a_private_channels_members_has_its_line() {
                 }
                 for (id, after) in readers(&node) {
                     let Some(before) = before.get(&id) else { continue };
-                    for user in before.keys().chain(after.keys()) {
+                    // Who joins in the millisecond of its creation is one of the first members.
+                    let created_ms = node.view.row::<Channel>(Key::Channel(id)).unwrap().unwrap().created_ms;
+                    let member = |user: &u64| node.view.row::<Member>(Key::Member(id, UserId(*user))).unwrap();
+                    let is_later = |user: &&u64| member(user).is_none_or(|row| row.joined_ms != created_ms);
+                    for user in before.keys().chain(after.keys()).filter(is_later) {
                         let [old, new] = [before, &after].map(|users| users.get(user).copied().unwrap_or_default());
                         assert_eq!(new.0 - old.0, new.1 - old.1, "seed {seed}: user {user} in {id} after {envelope:?}");
                         causes.extend((new.0 != old.0).then_some(name));

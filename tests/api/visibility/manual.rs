@@ -46,7 +46,7 @@ async fn sees(row: &str, (api, all): (&Api, &str), world: &World) -> bool {
         }
         "the name and topic of a private channel of others" => has(&["zqsecret-name", "zqsecret-topic"]),
         "that a private channel exists, and who joins and leaves it" => has(&[&world.channel]),
-        "the name of a private channel that has no manager" => has(&["zqorphan"]),
+        "the name and size of a private channel that has no manager" => has(&["zqorphan"]),
         "who has a group or a direct message with whom" => has(&[&world.direct, &world.group]),
         "a reported message, and the name of its channel" => has(&["zqreported-text", "zqreported-name"]),
         "the names of public channels" => has(&["zqpublic-name"]),

@@ -235,6 +235,7 @@ fn expected_status(world: &World, route: &str, alone: u16) -> u16 {
         ("/admin/cluster", 404) if world.server.is_follower() => 200,
         ("/admin/cluster/recovery", 404) | ("/admin/pair/promotion", 200) if world.server.is_follower() => 409,
         ("/admin/sites/zones" | "/admin/sites/conflicts" | "/admin/sites/homes" | "/admin/feed", 404) => 409,
+        ("/files/clear-cache", 200) => 204,
         _ => alone,
     }
 }

@@ -60,13 +60,8 @@ fn described(site: &Site, key: &Key, value: &Value) -> Option<(u64, String)> {
             let name = row.name.split('~').next().unwrap().to_owned();
             (row.id, format!("{:?}", rows::Channel { version: 0, name, ..(**row).clone() }))
         }
-        (
-            Key::Member(channel, _)
-            | Key::Suspension(channel, _)
-            | Key::RepliesAllowed(channel)
-            | Key::AddingSwitches(channel),
-            _,
-        ) => (channel.0, format!("{key:?} {value:?}")),
+        (Key::Member(channel, _) | Key::Suspension(channel, _), _) => (channel.0, format!("{key:?} {value:?}")),
+        (Key::RepliesAllowed(channel) | Key::AddingSwitches(channel), _) => (channel.0, format!("{key:?} {value:?}")),
         (Key::Membership(_, channel), Value::Membership(row)) => (channel.0, format!("{key:?} {}", row.notify)),
         (Key::Following(_, thread), Value::Following(row)) => (scope(thread), format!("{key:?} {}", row.quiet)),
         (_, Value::Webhook(row)) => (row.channel, format!("{row:?}")),

@@ -12,7 +12,7 @@ use crate::chat::{Context, Ruled, channels, head, history};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
-use crate::limits::{READER_CHANGE_LISTED_MAX, READER_CHANGE_MS};
+use crate::limits::{NEWCOMER_AGE_MS_MAX, READER_CHANGE_LISTED_MAX, READER_CHANGE_MS};
 use crate::machine::has_fifth_rules;
 use crate::rows::{self, ChannelKind, Role, Value};
 use crate::sites::name::{Kind, Name};
@@ -105,7 +105,7 @@ fn private_channel(view: &dyn View, id: ChannelId) -> Read<Option<Arc<rows::Chan
 fn record(ctx: &mut Context<'_>, channel: &rows::Channel, steps: Vec<Step>, is_received: bool) -> Ruled<()> {
     let (id, mut lines) = (ChannelId(channel.id), BTreeMap::<u64, ReaderChange>::new());
     let after_seq = head(&ctx.changes, id)?.last_seq;
-    let is_first_member = |step: &Step| step.joined_ms == Some(channel.created_ms) && after_seq == 0;
+    let is_first_member = |step: &Step| step.joined_ms == Some(channel.created_ms) && (is_received || after_seq == 0);
     let has_integration = steps.iter().any(|step| step.reader.kind() != ReaderKind::User);
     for step in steps.into_iter().filter(|step| !is_first_member(step)) {
         let cell = Name { user: step.reader.id, ..Name::new(Kind::Member, id.0) };
@@ -113,6 +113,7 @@ fn record(ctx: &mut Context<'_>, channel: &rows::Channel, steps: Vec<Step>, is_r
         let (at_ms, actor) = written.unwrap_or((ctx.now_ms, ctx.actor.user));
         if let Some(joined_ms) = step.joined_ms
             && actor != step.reader.id
+            && ctx.now_ms.saturating_sub(at_ms) < NEWCOMER_AGE_MS_MAX
             && is_established_person(&ctx.changes, UserId(step.reader.id), joined_ms)?
         {
             ctx.changes.put(Key::Newcomer(UserId(step.reader.id), id), Newcomer { at_ms, after_seq, actor })?;
