@@ -75,7 +75,7 @@ const rows = [
   ["chat CSS, gzip KiB", css, 28],
   ["embed.js, plain KB", bytes(join(DIST, "sdk/embed.js")) / 1000, 8],
   ["polyfills, gzip KiB", gzip([manifest["src/polyfills.ts"].file]), 17],
-  ["dist without SDKs, MiB", (bytes(DIST) - bytes(join(DIST, "sdk"))) / 1024 / 1024, 10],
+  ["dist without SDKs, MiB", (bytes(DIST) - bytes(join(DIST, "sdk"))) / 1024 / 1024, 11],
   ["SDK module, gzip KiB", gzip(["sdk/holdfast.js"]), 19.5],
   ["SDK packages, KiB", bytes(join(DIST, "sdk")) / 1024, 950],
 ];

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { expect, test } from "vitest";
 import { emojiByCode, findEmoji } from "./find";
 import { ALL, TABLE } from "./table";

@@ -25,7 +25,7 @@ export const sessionData = {
   get: (key: string): string | null =>
     unstored.has(key) ? (written.get(key) ?? null) : attempt(() => disk()?.getItem(key) ?? null, null),
 
-  keys: (): string[] => [...new Set([...attempt(() => Object.keys(disk() ?? {}), []), ...unstored])],
+  storedKeys: (): string[] => [...new Set([...attempt(() => Object.keys(disk() ?? {}), []), ...unstored])],
 
   set(key: string, value: string): void {
     if (!mayStore(userOf(key))) return;
@@ -46,7 +46,8 @@ export const sessionData = {
   },
 };
 
-export const entries = (): [string, string][] => sessionData.keys().map((key) => [key, sessionData.get(key) ?? ""]);
+export const entries = (): [string, string][] =>
+  sessionData.storedKeys().map((key) => [key, sessionData.get(key) ?? ""]);
 
 /** Refuses further writes. Removes and returns what this page has written, and the other entries that `belongs` selects. */
 export function closeData(userId: string | undefined, belongs: (key: string) => boolean): Map<string, string> {

@@ -14,4 +14,4 @@ export function noteEmbeddedUser(userId: string, origin: string): void {
 }
 
 export const embeddedUsers = (origin: string): string[] =>
-  sessionData.keys().flatMap((key) => (key === keyOf(userOf(key), origin) ? (userOf(key) ?? []) : []));
+  sessionData.storedKeys().flatMap((key) => (key === keyOf(userOf(key), origin) ? (userOf(key) ?? []) : []));

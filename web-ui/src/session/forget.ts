@@ -77,7 +77,7 @@ export async function forgetEmbedded(origin: string, except?: string): Promise<v
   const users = embeddedUsers(origin).filter((user) => user !== except);
   if (users.length === 0) return;
   const isRemoved = (user: string | undefined) => user !== undefined && users.includes(user);
-  for (const key of sessionData.keys()) if (isRemoved(userOf(key))) sessionData.remove(key);
+  for (const key of sessionData.storedKeys()) if (isRemoved(userOf(key))) sessionData.remove(key);
   await shelf.removeStored(isRemoved);
 }
 

@@ -73,7 +73,7 @@ function write(message: Message, item: OutboxItem | undefined): void {
 /** The records of one user, or of all. */
 export function listRecent(userId?: string): Recent[] {
   return sessionData
-    .keys()
+    .storedKeys()
     .filter((key) => key.startsWith(userId ? `${PREFIX}${userId}.` : PREFIX))
     .flatMap((key) => read(key) ?? []);
 }

@@ -19,7 +19,7 @@ export function saveBeside(userId: string, channelId: string, beside: Beside): v
 export function loadBeside(userId: string): Record<string, Beside> {
   const prefix = prefixOf(userId);
   const found: Record<string, Beside> = {};
-  for (const key of sessionData.keys().filter((key) => key.startsWith(prefix))) {
+  for (const key of sessionData.storedKeys().filter((key) => key.startsWith(prefix))) {
     const beside = attempt(() => JSON.parse(sessionData.get(key) ?? "null") as Beside | null, null);
     if (beside) found[key.slice(prefix.length)] = beside;
   }

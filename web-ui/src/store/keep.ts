@@ -70,7 +70,7 @@ export function loadDraft(userId: string, place: string): string {
   const mine = own.get(prefix) ?? readDraft(prefix + tab);
   if (mine || written.has(prefix)) return mine?.text ?? "";
   const others = sessionData
-    .keys()
+    .storedKeys()
     .filter((key) => key.startsWith(prefix))
     .map((key) => ({ key, draft: readDraft(key) }));
   let newest: { key: string; draft: Draft } | null = null;
@@ -97,7 +97,7 @@ export function draftIn(userId: string, place: string): Origin & { text: string 
 /** The places in which this tab has a draft. */
 export function draftPlaces(userId: string): string[] {
   const [begin, end] = [`holdfast.draft.${userId}.`, `@${tab}`];
-  const keys = sessionData.keys().filter((key) => key.startsWith(begin) && key.endsWith(end));
+  const keys = sessionData.storedKeys().filter((key) => key.startsWith(begin) && key.endsWith(end));
   return keys.map((key) => key.slice(begin.length, -end.length));
 }
 
@@ -135,7 +135,7 @@ export function removeOutboxItem(userId: string, clientId: string): void {
 /** The unsent messages of a former page or session, oldest first; what cannot be read is skipped. */
 export function loadOutbox(userId: string): OutboxItem[] {
   return sessionData
-    .keys()
+    .storedKeys()
     .filter((key) => key.startsWith(outboxPrefix(userId)))
     .map((key) => attempt(() => JSON.parse(sessionData.get(key) ?? ""), null))
     .filter((item): item is OutboxItem => typeof item?.client_id === "string" && typeof item.body === "string")

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { beforeEach, expect, test, vi } from "vitest";
 import * as calls from "../api/calls";
 import type { ChannelEntry, Notification, Settings, User } from "../api/types";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { describe, expect, test } from "vitest";
 import type { ChannelEntry, Message, User } from "../api/types";
 import { dropExpired } from "./copies";

@@ -1,3 +1,4 @@
+// @vitest-environment happy-dom
 import { expect, test } from "vitest";
 import type { ChannelEntry, Message } from "../api/types";
 import * as reduce from "./reduce";
