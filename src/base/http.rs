@@ -4,7 +4,7 @@
 //! per connection, and the address that passed the filter is the one connected to.
 
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,9 +19,10 @@ use parking_lot::Mutex;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
+use crate::dial;
 use crate::tls::trust::{FailureKind, HandshakeFailure};
 
 /// The body of a request: any stream of bytes.
@@ -133,22 +134,12 @@ impl Client {
 
     async fn dial(&self) -> Result<TcpStream, HttpError> {
         let ClientOptions { host, port, address_filter, .. } = &self.options;
-        let found: Vec<SocketAddr> = lookup_host((host.as_str(), *port)).await.map_err(HttpError::Resolve)?.collect();
-        let mut failure = if found.is_empty() {
-            HttpError::Resolve(io::Error::other("it has no address"))
-        } else {
-            HttpError::NotAllowed
-        };
-        for address in found {
-            if address_filter.as_ref().is_some_and(|allows| !allows(address.ip())) {
-                continue;
-            }
-            match TcpStream::connect(address).await.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)) {
-                Ok(tcp) => return Ok(tcp),
-                Err(error) => failure = HttpError::Connect(error),
-            }
+        let mut addresses = dial::resolve((host.as_str(), *port)).await.map_err(HttpError::Resolve)?;
+        addresses.retain(|address| address_filter.as_ref().is_none_or(|allows| allows(address.ip())));
+        if addresses.is_empty() {
+            return Err(HttpError::NotAllowed);
         }
-        Err(failure)
+        dial::connect_any(addresses).await.map_err(HttpError::Connect)
     }
 }
 

@@ -276,7 +276,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
     login_limits.account.burst = auth.login_account_burst;
     login_limits.address.burst = auth.login_address_burst;
     let listen = config.listen_address().map_err(CliError::usage)?;
-    let proxies = config.server.trusted_proxies.iter().filter_map(|address| address.parse().ok()).collect();
+    let proxies = if config.server.behind_proxy { config.server.trusted_proxies.as_slice() } else { &[] };
     let level_max = holdfast_admin::update::level_max(config.pair.level_max, data.0.root());
     Ok(ServiceOptions {
         is_rehearsal: restore_purpose::is_rehearsal(data.0.root()),
@@ -287,7 +287,7 @@ fn service_options(data: (DataDir, DataLock), insight: Insight) -> Result<Servic
         names: config.tls.names.clone(),
         public_url: config.public_url(),
         behind_proxy: config.server.behind_proxy,
-        trusted_proxies: if config.server.behind_proxy { proxies } else { Vec::new() },
+        trusted_proxies: holdfast_base::proxies::TrustedProxies::new(proxies),
         connections_max: config.limits.connections_max,
         password_policy: PasswordPolicy { chars_min: auth.password_chars_min },
         password_load: PasswordLoad::default(),

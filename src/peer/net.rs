@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::time::Duration;
 
+use holdfast_base::dial;
 use holdfast_base::net::listen;
 use rustix::net::sockopt;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -49,17 +50,7 @@ pub struct TcpNet;
 
 impl Net for TcpNet {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
-        Box::pin(async move {
-            // A name may have several addresses (IPv6 first, an old machine second): the first that answers is taken.
-            let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
-            for candidate in lookup_host(address).await? {
-                match TcpStream::connect(candidate).await {
-                    Ok(stream) => return Ok(Box::new(tuned(stream)?) as BoxStream),
-                    Err(error) => last = error,
-                }
-            }
-            Err(last)
-        })
+        Box::pin(async move { Ok(Box::new(tuned(dial::connect(address).await?)?) as BoxStream) })
     }
 
     fn bind<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Acceptor>>> {

@@ -15,6 +15,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::pass_through::Tunnelled;
 use holdfast_api::{AtMachine, ClientAddress, ThroughProxy};
 use holdfast_base::ops::datadir::with_short_path;
+use holdfast_base::proxies::TrustedProxies;
 use holdfast_base::tls::ServerTls;
 use holdfast_services::auth::shares::{Party, Pool, Shares};
 use holdfast_services::realtime::takeover::{Stream, Takeover};
@@ -39,7 +40,7 @@ pub(super) struct Admission {
     /// Connections at once.
     pub(super) connections_max: usize,
     /// Reverse proxies whose `X-Forwarded-For` is believed.
-    pub(super) trusted_proxies: Arc<[IpAddr]>,
+    pub(super) trusted_proxies: TrustedProxies,
 }
 
 /// A connection to a port with TLS.
@@ -60,7 +61,7 @@ pub(super) struct Listener {
     tls: Option<ServerTls>,
     media: Option<holdfast_calls::MediaPort>,
     shutdown: CancellationToken,
-    trusted_proxies: Arc<[IpAddr]>,
+    trusted_proxies: TrustedProxies,
     connections: Arc<Semaphore>,
     handshakes: Arc<Semaphore>,
     /// The part of the handshakes that each address has.
@@ -214,10 +215,11 @@ impl Listener {
         let router = self.router.clone();
         let (local, tunnelled) = (self.local, self.tunnelled);
         let peer = canonical(address);
-        let proxied = tunnelled.is_none() && self.trusted_proxies.contains(&peer);
+        let proxied = tunnelled.is_none() && self.trusted_proxies.contains(peer);
+        let proxies = self.trusted_proxies.clone();
         let (take_over, mut taken_over) = tokio::sync::mpsc::channel(1);
         let service = hyper::service::service_fn(move |mut request: Request<Incoming>| {
-            let client = if proxied { forwarded_for(request.headers()).unwrap_or(peer) } else { peer };
+            let client = if proxied { proxies.client(peer, request.headers()) } else { peer };
             request.extensions_mut().insert(ClientAddress(client));
             if tunnelled.unwrap_or(proxied) {
                 request.extensions_mut().insert(ThroughProxy);
@@ -291,16 +293,6 @@ pub(super) fn bind_socket(path: &Path) -> Result<UnixListener, ServiceError> {
         .map_err(|e| ServiceError(format!("cannot make the admin socket {}: {e}", path.display())))?;
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600)).map_err(failed)?;
     Ok(listener)
-}
-
-/// The client as the nearest proxy saw it: the last address, which the proxy itself added. Those before it are whatever
-/// the client wrote.
-fn forwarded_for(headers: &axum::http::HeaderMap) -> Option<IpAddr> {
-    let last = headers.get_all("x-forwarded-for").into_iter().next_back()?.to_str().ok()?;
-    let client = last.rsplit(',').next()?.trim();
-    // Some proxies add the client's port.
-    let with_port = || client.parse::<std::net::SocketAddr>().map(|client| client.ip());
-    client.trim_matches(['[', ']']).parse().or_else(|_| with_port()).ok().map(canonical)
 }
 
 /// An IPv4 client of an IPv6 socket under its own address.

@@ -172,7 +172,7 @@ fn updates(options: &ServiceOptions, (node, group, backups): (&Node, &Group, &Ba
 }
 
 fn admission(options: &ServiceOptions) -> Admission {
-    Admission { connections_max: options.connections_max, trusted_proxies: options.trusted_proxies.clone().into() }
+    Admission { connections_max: options.connections_max, trusted_proxies: options.trusted_proxies.clone() }
 }
 
 fn texts(notices: &[StartNotice]) -> Vec<String> {

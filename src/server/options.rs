@@ -8,6 +8,7 @@ use holdfast_base::address::WebAddress;
 use holdfast_base::ops::datadir::DataDir;
 use holdfast_base::ops::disk::DiskReserve;
 use holdfast_base::ops::lockfile::DataLock;
+use holdfast_base::proxies::TrustedProxies;
 use holdfast_base::rate_limit::LoginLimits;
 use holdfast_replication::Hooks;
 use holdfast_services::auth::passwords::{PasswordLoad, PasswordPolicy};
@@ -31,7 +32,7 @@ pub(crate) struct ServiceOptions {
     /// A reverse proxy is in front.
     pub behind_proxy: bool,
     /// Reverse proxies whose `X-Forwarded-For` is believed.
-    pub trusted_proxies: Vec<std::net::IpAddr>,
+    pub trusted_proxies: TrustedProxies,
     /// Connections at once.
     pub connections_max: usize,
     /// What a new password must be like.

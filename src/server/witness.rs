@@ -1,7 +1,6 @@
 //! The admin socket of a witness: how it stands, for the operator at the machine. A witness has no other HTTP.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::State;
@@ -30,7 +29,10 @@ pub(crate) fn serve_witness(
 ) -> Result<(), ServiceError> {
     let socket = bind_socket(&admin_socket(data))?;
     let router = Router::new().route("/admin/v1/status", get(status)).fallback(only_status).with_state(witness);
-    let admission = Admission { connections_max: CONNECTIONS_MAX, trusted_proxies: Arc::new([]) };
+    let admission = Admission {
+        connections_max: CONNECTIONS_MAX,
+        trusted_proxies: holdfast_base::proxies::TrustedProxies::default(),
+    };
     tokio::spawn(Listener::new(router, shutdown, &admission).run_local(socket));
     Ok(())
 }

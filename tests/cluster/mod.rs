@@ -25,6 +25,7 @@ mod outgoing;
 mod pass_through;
 mod pause;
 mod positions;
+mod proxies;
 mod retention;
 mod returning;
 mod search;

@@ -24,6 +24,7 @@ pub(crate) mod people;
 pub(crate) mod pictures;
 mod polls;
 pub(crate) mod positions;
+pub(crate) mod proxies;
 pub(crate) mod raft;
 pub(crate) mod random;
 pub(crate) mod readers;

@@ -1,7 +1,7 @@
 //! Checks that need more than the type: ranges, addresses, and settings that contradict each other.
 
 use std::collections::HashMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 
 use super::Config;
 use super::error::{ConfigError, ConfigSource};
@@ -118,9 +118,10 @@ pub(super) fn check(config: &Config, origins: &Origins) -> Result<(), ConfigErro
         ));
     }
     check_public_url(config, origins)?;
-    if let Some(proxy) = config.server.trusted_proxies.iter().find(|proxy| proxy.parse::<IpAddr>().is_err()) {
-        let problem = format!("{proxy:?} is not an IP address");
-        return Err(origins.error("server.trusted_proxies", problem, "write one such as 10.0.0.2"));
+    if let Some(proxy) = config.server.trusted_proxies.iter().find(|proxy| crate::proxies::parse_range(proxy).is_none())
+    {
+        let problem = format!("{proxy:?} is not an IP address or a range");
+        return Err(origins.error("server.trusted_proxies", problem, "write one such as 10.0.0.2 or 10.0.0.0/28"));
     }
     for name in &config.tls.names {
         if !is_host_name(name) {

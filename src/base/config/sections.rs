@@ -19,7 +19,7 @@ config_section! {
         /// A reverse proxy on this machine or network terminates TLS. Needed to serve without TLS beyond loopback;
         /// client addresses are then read from X-Forwarded-For of the connections that come from `trusted_proxies`.
         behind_proxy: bool = false,
-        /// Addresses of the reverse proxies whose X-Forwarded-For header is trusted.
+        /// Addresses or ranges (10.0.0.0/28) of the reverse proxies whose X-Forwarded-For header is trusted. Name every proxy of a chain.
         trusted_proxies: Vec<String> = vec!["127.0.0.1".to_owned(), "::1".to_owned()],
     }
 }

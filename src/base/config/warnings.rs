@@ -47,6 +47,10 @@ fn of_combinations(config: &Config) -> impl Iterator<Item = String> {
             server.behind_proxy && proxies.is_empty(),
             "server.trusted_proxies is empty, so all clients share the proxy's address and its sign-in limit",
         ),
+        (
+            proxies.iter().filter_map(|text| crate::proxies::parse_range(text)).any(|range| range.prefix_len() == 0),
+            "server.trusted_proxies covers every address, so any client can choose its own: name only the proxies",
+        ),
         (!config.tls.enabled && !config.tls.names.is_empty(), "tls.names has no effect while TLS is turned off"),
         (config.pair.hook_timeout_seconds == 0, "pair.hook_timeout_seconds is 0, so every hook is killed at once"),
         (
@@ -96,6 +100,10 @@ mod tests {
         };
         assert_eq!(named("server.trusted_proxies = ['10.0.0.2']"), ["server.trusted_proxies"]);
         assert_eq!(named("server = { behind_proxy = true, trusted_proxies = [] }"), ["server.trusted_proxies"]);
+        assert_eq!(
+            named("server = { behind_proxy = true, trusted_proxies = ['0.0.0.0/0'] }"),
+            ["server.trusted_proxies"]
+        );
         assert_eq!(named("tls = { enabled = false, names = ['chat.lan'] }"), ["tls.names"]);
         assert_eq!(named("logging.level = 'holdfast::api=debug'"), ["logging.level"]);
         for text in

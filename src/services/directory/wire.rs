@@ -253,8 +253,7 @@ async fn dial(url: &str, trust: Arc<ClientConfig>) -> Result<TlsStream<TcpStream
     let (host, is_plain) = (place.host_str().unwrap_or_default().trim_matches(['[', ']']), place.scheme() == "ldap");
     let name = ServerName::try_from(host.to_owned()).map_err(|why| at(Cause::Unreachable, &why))?;
     let port = place.port().unwrap_or(if is_plain { 389 } else { 636 });
-    let mut tcp = TcpStream::connect((host, port)).await.map_err(|why| at(Cause::Unreachable, &why))?;
-    tcp.set_nodelay(true).map_err(broken)?;
+    let mut tcp = holdfast_base::dial::connect((host, port)).await.map_err(|why| at(Cause::Unreachable, &why))?;
     if is_plain {
         tcp.write_all(START_TLS).await.map_err(broken)?;
         let answer = answer(&mut tcp, &mut (64 << 10)).await.unwrap_or_default();

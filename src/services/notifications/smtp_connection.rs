@@ -3,11 +3,12 @@
 //! Must never fall back to plain text, send a password without TLS, or use a reply from before the handshake after it.
 
 use std::io::{self, BufReader, Read, Write};
-use std::net::{TcpStream, ToSocketAddrs as _};
+use std::net::TcpStream;
 use std::sync::Arc;
 use std::time::Duration;
 
 use data_encoding::BASE64;
+use holdfast_base::dial::connect_blocking;
 use holdfast_base::tls::trust::{HandshakeFailure, exclusive_tls_config};
 use holdfast_core::rows::MailSettings;
 use rustls::pki_types::ServerName;
@@ -53,7 +54,8 @@ pub(super) struct Connection {
 impl Connection {
     /// Connects, and introduces this machine as `client_name`. `timeout` is for each reply.
     pub(super) fn open(settings: &MailSettings, client_name: &str, timeout: Duration) -> Result<Self, SmtpError> {
-        let (mut socket, hello) = (connect(&settings.host, settings.port as u16)?, format!("EHLO {client_name}"));
+        let (mut socket, hello) =
+            (connect_blocking(&settings.host, settings.port as u16, STEP)?, format!("EHLO {client_name}"));
         set_timeouts(&socket, timeout)?;
         let is_encrypted = !settings.unencrypted;
         let uses_starttls = is_encrypted && !settings.tls_at_once;
@@ -118,17 +120,6 @@ impl Drop for Connection {
 fn set_timeouts(socket: &TcpStream, limit: Duration) -> io::Result<()> {
     socket.set_read_timeout(Some(limit))?;
     socket.set_write_timeout(Some(limit))
-}
-
-fn connect(host: &str, port: u16) -> io::Result<TcpStream> {
-    let mut failure = io::Error::other("the host has no address");
-    for address in (host, port).to_socket_addrs()? {
-        match TcpStream::connect_timeout(&address, STEP) {
-            Ok(socket) => return Ok(socket),
-            Err(error) => failure = error,
-        }
-    }
-    Err(failure)
 }
 
 fn handshake(

@@ -9,7 +9,6 @@ use parking_lot::Mutex;
 use russh::MethodKind;
 use russh::client::{self, AuthResult, KeyboardInteractiveAuthResponse};
 use russh::keys::{Algorithm, EcdsaCurve, HashAlg, PrivateKeyWithHashAlg, PublicKeyOrCertificate, decode_secret_key};
-use tokio::net::TcpStream;
 
 use super::wire::{Client, Error};
 use super::{SftpSettings, Trouble};
@@ -110,7 +109,7 @@ async fn connect(
     seen: Arc<Mutex<Option<String>>>,
 ) -> Result<client::Handle<Watch>, Trouble> {
     let port = if settings.port == 0 { 22 } else { settings.port };
-    let tcp = TcpStream::connect((settings.host.trim_matches(['[', ']']), port));
+    let tcp = holdfast_base::dial::connect((settings.host.trim_matches(['[', ']']), port));
     let tcp = settings.patience.wait(tcp).await.ok_or_else(|| silent(settings))?;
     let tcp = tcp.map_err(|e| Trouble::Way(Fault::of_dialling(&settings.place(), &e)))?;
     let preferred = russh::Preferred { key: kind.into(), ..russh::Preferred::DEFAULT };
