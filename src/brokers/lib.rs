@@ -119,9 +119,14 @@ impl Client {
 impl Stream<'_> {
     /// Appends messages in order, and waits until the broker has acknowledged all.
     pub async fn append(&self, messages: Vec<Bytes>) -> Result<()> {
+        self.append_counting(&messages, &mut 0).await
+    }
+
+    /// The same, and adds to `acknowledged` how many of the first messages the broker has stored, also after an error.
+    pub async fn append_counting(&self, messages: &[Bytes], acknowledged: &mut usize) -> Result<()> {
         match &self.0 {
-            Opened::Nats(stream) => Box::pin(stream.append(messages)).await,
-            Opened::Redis(stream) => stream.append(&messages).await,
+            Opened::Nats(stream) => Box::pin(stream.append(messages, acknowledged)).await,
+            Opened::Redis(stream) => Box::pin(stream.append(messages, acknowledged)).await,
         }
     }
 

@@ -10,7 +10,7 @@ use crate::support::brokers::{Broker, manual_block};
 use crate::support::pair::{Pair, PairOptions};
 use crate::support::raft::Cluster;
 use crate::support::sites::send_many;
-use crate::support::{Person, Server, until};
+use crate::support::{Options, Person, Server, until};
 
 /// The `seq` of each new message, at its first delivery.
 fn sequence(events: &[Value]) -> Vec<u64> {
@@ -87,4 +87,44 @@ async fn a_killed_reader_and_nats_miss_nothing_in_a_leader_change() {
     let leader = cluster.leader().await;
     cluster.nodes.swap(0, leader);
     nothing_is_missed(&mut cluster.nodes, &cluster.owner, &cluster.channel, "nats").await;
+}
+
+/// The broker holds a part of the backlog, and a short event would fit where the long one before it does not.
+async fn a_full_broker_gets_each_event_once_and_in_order(broker: &Broker) {
+    const COUNT: u64 = 300;
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("public", &[]).await;
+    set(&owner.api, json!({"on": true})).await.expect(200);
+    for number in 0..COUNT {
+        owner.say(&channel, &"已发货。".repeat(if number % 2 == 0 { 900 } else { 1 })).await;
+    }
+    let client = broker.client().await;
+    set(&owner.api, json!({"on": true, "broker": broker.settings()})).await.expect(200);
+    let error = async || owner.api.get("/admin/feed/settings").await.json()["error"].as_str().map(str::to_owned);
+    println!("{}", until("the broker is full", error).await);
+    let (stream, mut pushed) = (client.open("holdfast-feed", Purpose::Receive).await.unwrap(), Vec::new());
+    until("the last message has arrived", async || {
+        let events = stream.take(20).await.unwrap();
+        let seq = |bytes| serde_json::from_slice::<Value>(bytes).unwrap()["data"]["message"]["seq"].as_u64();
+        pushed.extend(events.iter().filter_map(|bytes| seq(bytes)));
+        pushed.contains(&COUNT).then_some(())
+    })
+    .await;
+    assert_eq!(pushed, Vec::from_iter(1..=COUNT));
+    server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_full_nats_stream_gets_each_event_once_and_in_order() {
+    let broker = Broker::start("nats").await;
+    // A stream for packets, from which reading removes.
+    broker.client_with(Some(300_000)).await.open("holdfast-feed", Purpose::Send).await.unwrap();
+    a_full_broker_gets_each_event_once_and_in_order(&broker).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_full_redis_gets_each_event_once_and_in_order() {
+    let mut broker = Broker::start("redis").await;
+    broker.restart(|settings| settings + "maxmemory 2mb\n").await;
+    a_full_broker_gets_each_event_once_and_in_order(&broker).await;
 }

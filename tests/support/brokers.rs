@@ -105,6 +105,12 @@ impl Broker {
     }
 
     pub(crate) async fn client(&self) -> holdfast_brokers::Client {
+        self.client_with(None).await
+    }
+
+    /// `max_bytes` is for the NATS streams that it creates.
+    pub(crate) async fn client_with(&self, max_bytes: Option<u64>) -> holdfast_brokers::Client {
+        let options = holdfast::core::broker::BrokerOptions { max_bytes, ..Default::default() };
         let (password, ca_pem) =
             (holdfast::core::rows::Secret::text(SECRET), std::fs::read_to_string(self.ca()).unwrap());
         let settings = holdfast::core::broker::Broker {
@@ -112,7 +118,7 @@ impl Broker {
             username: "beijing".into(),
             password,
             ca_pem,
-            options: None,
+            options: Some(options.into()),
         };
         until("the broker signs in", async || holdfast_brokers::Client::connect(&settings).await.ok()).await
     }

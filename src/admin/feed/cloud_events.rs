@@ -12,6 +12,8 @@ use crate::AdminState;
 /// Some events, and the cursor after them.
 pub(crate) struct Batch {
     pub(crate) events: Vec<String>,
+    /// The cursor after each event.
+    pub(crate) cursors: Vec<Cursor>,
     pub(crate) cursor: Cursor,
 }
 
@@ -41,5 +43,7 @@ pub(crate) fn after(app: &AdminState, cursor: Cursor) -> Result<Batch, ApiError>
         .records
         .iter()
         .map(|record| render(&attributes, &format!("{}-{}", record.cursor.entry, record.place), record));
-    Ok(Batch { events: gap.into_iter().chain(events).collect(), cursor: page.cursor })
+    let cursors =
+        page.gap.map(|_| page.cursor).into_iter().chain(page.records.iter().map(|record| record.cursor)).collect();
+    Ok(Batch { events: gap.into_iter().chain(events).collect(), cursors, cursor: page.cursor })
 }

@@ -5,6 +5,7 @@ pub(crate) mod cloud_events;
 
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use holdfast_api::ApiError;
 use holdfast_base::clock::now_ms;
 use holdfast_brokers::{Client, Purpose};
@@ -105,9 +106,13 @@ async fn push_to(
         if !app.node.leads() || !feed::state(app.node.projection()).is_ok_and(|feed| feed.settings.version == version) {
             return Ok(());
         }
-        let count = batch.events.len();
-        if count > 0 {
-            stream.append(batch.events.into_iter().map(Into::into).collect()).await?;
+        let (events, mut acknowledged) = (Vec::from_iter(batch.events.into_iter().map(Bytes::from)), 0);
+        let count = events.len();
+        // After a refusal the broker may still be full, by a limit that its client cannot see.
+        for part in events.chunks(if progress.error.is_empty() { count.max(1) } else { 1 }) {
+            let appended = stream.append_counting(part, &mut acknowledged).await;
+            progress.cursor = batch.cursors[..acknowledged].last().copied().unwrap_or(cursor);
+            appended?;
         }
         *progress = Push { version, cursor: batch.cursor, error: String::new() };
         if noted.elapsed() > SECOND {

@@ -1,7 +1,9 @@
 //! NATS JetStream. A stream has one subject, which equals its name. No message carries `Nats-Msg-Id`, because the duplicate filter would
 //! drop what is sent again after a purge.
 
+mod address;
 mod inspect;
+mod publish;
 mod streams;
 
 use std::error::Error as _;
@@ -9,7 +11,7 @@ use std::time::Duration;
 
 use async_nats::jetstream::consumer::{PullConsumer, pull};
 use async_nats::jetstream::stream;
-use async_nats::{ConnectError, ConnectErrorKind, ConnectOptions, Event, HeaderMap, jetstream};
+use async_nats::{ConnectError, ConnectErrorKind, ConnectOptions, Event, jetstream};
 use bytes::Bytes;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{StreamExt as _, TryStreamExt as _};
@@ -18,6 +20,7 @@ use holdfast_core::rows::Secret;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
+use self::address::Endpoint;
 use crate::{
     OPERATION_MAX, Problem, Purpose, Result, handshake_failed, main_cause, problem, settings, tls, wrong_password,
 };
@@ -135,7 +138,11 @@ impl Client {
             (username, token) if username.is_empty() => options.token(token),
             (username, password) => options.user_and_password(username, password),
         };
-        let client = options.connect(url).await.map_err(|error| explain(broker, url, &error))?;
+        let endpoint = address::choose(url).await.unwrap_or_else(|| Endpoint { url: url.to_owned(), tls_name: None });
+        if let Some(name) = endpoint.tls_name {
+            options = options.tls_server_name(name);
+        }
+        let client = options.connect(endpoint.url).await.map_err(|error| explain(broker, url, &error))?;
         let (server, mut context) = (client.server_info(), jetstream::new(client));
         context.set_timeout(OPERATION_MAX);
         let is_clustered = server.cluster.is_some_and(|name| !name.is_empty());
@@ -182,26 +189,6 @@ impl Client {
 }
 
 impl Stream<'_> {
-    pub(crate) async fn append(&self, messages: Vec<Bytes>) -> Result<()> {
-        let (mut headers, mut pending) = (HeaderMap::new(), Vec::new());
-        headers.insert(
-            "Content-Type",
-            if self.purpose == Purpose::Feed { "application/cloudevents+json" } else { "application/octet-stream" },
-        );
-        let publish = async {
-            for message in messages {
-                pending
-                    .push(self.client.context.publish_with_headers(self.name.clone(), headers.clone(), message).await?);
-            }
-            Ok(())
-        };
-        self.client.run(&self.name, publish).await?;
-        for acknowledgement in pending {
-            self.client.run(&self.name, async { Ok(acknowledgement.await?) }).await?;
-        }
-        Ok(())
-    }
-
     pub(crate) async fn count(&self) -> Result<usize> {
         self.client.run(&self.name, async { Ok(self.stream.get_info().await?.state.messages as usize) }).await
     }

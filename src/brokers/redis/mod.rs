@@ -6,13 +6,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use holdfast_base::dial;
 use holdfast_core::broker::Broker;
 use holdfast_core::rows::Secret;
 use redis::aio::MultiplexedConnection;
-use redis::{AsyncConnectionConfig, Cmd, ErrorKind, FromRedisValue, RedisConnectionInfo, RedisError, cmd};
+use redis::{
+    AsyncConnectionConfig, Cmd, ErrorKind, FromRedisValue, InfoDict, RedisConnectionInfo, RedisError, RedisResult, cmd,
+};
 use rustls::pki_types::ServerName;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsConnector;
 use url::Url;
@@ -21,6 +23,9 @@ use crate::{OPERATION_MAX, Problem, Purpose, Result, handshake_failed, problem, 
 
 trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
+
+/// Free memory that a pipeline needs beyond its own copies: buffers, and what other clients add meanwhile.
+const MEMORY_MARGIN_BYTES: usize = 4 << 20;
 
 /// The ID of an entry, and its fields.
 type Entry = (String, Vec<(Vec<u8>, Vec<u8>)>);
@@ -100,8 +105,7 @@ impl Client {
             |error: &dyn std::fmt::Display| problem("broker_address", format!("cannot connect to {url}: {error}"));
         let url = Url::parse(url).map_err(|error| unreachable(&error))?;
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-        let tcp = TcpStream::connect((host, url.port().unwrap_or_default())).await;
-        let tcp = tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| unreachable(&error))?;
+        let tcp = dial::connect((host, url.port().unwrap_or_default())).await.map_err(|error| unreachable(&error))?;
         let socket: Box<dyn Socket> = if let Some(tls) = tls {
             let name = ServerName::try_from(host.to_owned()).map_err(|error| unreachable(&error))?;
             let connector = TlsConnector::from(Arc::new(tls));
@@ -139,14 +143,44 @@ impl Client {
 }
 
 impl Stream<'_> {
-    pub(crate) async fn append(&self, messages: &[Bytes]) -> Result<()> {
-        let (mut pipeline, field) = (redis::pipe(), if self.purpose == Purpose::Feed { "event" } else { "packet" });
-        for message in messages {
-            pipeline.cmd("XADD").arg(&self.name).arg("*").arg(field).arg(&message[..]);
+    pub(crate) async fn append(&self, messages: &[Bytes], acknowledged: &mut usize) -> Result<()> {
+        let (replicas, mut stored) = (self.replicas_needed().await?, 0);
+        let added = self.add(messages, &mut stored).await;
+        if stored > 0 {
+            self.client.wait_for(replicas).await?;
+            *acknowledged += stored;
         }
-        let replicas = self.replicas_needed().await?;
-        pipeline.query_async::<Vec<String>>(&mut self.client.connection.clone()).await?;
-        self.client.wait_for(replicas).await
+        added
+    }
+
+    /// At its memory limit, Redis may refuse one command of a pipeline and accept the next. So messages are pipelined only if they certainly fit.
+    /// A transaction is no alternative: with the default user turned off, Redis 7.0 drops transactions when it loads its append-only file.
+    async fn add(&self, messages: &[Bytes], stored: &mut usize) -> Result<()> {
+        let needed = messages.iter().map(|message| message.len() * 4).sum::<usize>() + MEMORY_MARGIN_BYTES;
+        let fits = messages.len() < 2 || self.free_memory().await.is_none_or(|free| free >= needed);
+        let field = if self.purpose == Purpose::Feed { "event" } else { "packet" };
+        for part in messages.chunks(if fits { messages.len().max(1) } else { 1 }) {
+            let (mut pipeline, mut connection) = (redis::pipe(), self.client.connection.clone());
+            for message in part {
+                pipeline.cmd("XADD").arg(&self.name).arg("*").arg(field).arg(&message[..]);
+            }
+            for answer in pipeline.ignore_errors().query_async::<Vec<RedisResult<String>>>(&mut connection).await? {
+                answer?;
+                *stored += 1;
+            }
+        }
+        Ok(())
+    }
+
+    /// The bytes until `maxmemory`; 0 if the account may only read that there is a limit. `None`: no limit is known.
+    async fn free_memory(&self) -> Option<usize> {
+        let Ok(info) = self.client.query::<InfoDict>(cmd("INFO").arg("memory")).await else {
+            let (_, limit): (String, usize) =
+                self.client.query(cmd("CONFIG").arg("GET").arg("maxmemory")).await.ok()?;
+            return (limit > 0).then_some(0);
+        };
+        let limit = info.get::<usize>("maxmemory").filter(|limit| *limit > 0)?;
+        Some(limit.saturating_sub(info.get("used_memory").unwrap_or(limit)))
     }
 
     pub(crate) async fn count(&self) -> Result<usize> {
