@@ -68,12 +68,22 @@ pub const READ_MARKS_PER_USER_MAX: usize = 500;
 
 // ---- audit ----
 
-/// Audit records that are sent to the syslog server over one connection.
+/// Audit records that are written to the syslog server at once, and over the first connection after a failure.
 pub const SYSLOG_BATCH_RECORDS: usize = 500;
 /// Bytes of one syslog message: RFC 5425 recommends that receivers take 8,192, and rsyslog takes 8,096 by default.
 pub const SYSLOG_MESSAGE_BYTES_MAX: usize = 8_000;
-/// How long one connection to the syslog server may take.
+/// Audit records over one connection. A failure sends all of them again.
+pub const SYSLOG_CONNECTION_RECORDS_MAX: usize = 256_000;
+/// How long connecting to the syslog server, or one write, may take.
 pub const SYSLOG_SECONDS_MAX: u64 = 20;
+/// How long a connection with audit records is held open. HAProxy gives up a silent receiver after four attempts, usually of 5 s each.
+pub const SYSLOG_HOLD_SECONDS: u64 = 25;
+/// The same for a test message or a chain hash. HAProxy gives up a receiver that refuses connections after 3 s.
+pub const SYSLOG_SHORT_HOLD_SECONDS: u64 = 5;
+/// The longest silence on a connection that is held open, so that no idle timeout closes it.
+pub const SYSLOG_IDLE_SECONDS_MAX: u64 = 8;
+/// How long the server may take to close after us. A relay that gives up within this time looks like a receiver that has read everything.
+pub const SYSLOG_CLOSE_SECONDS_MAX: u64 = 2;
 /// Before a syslog server that failed is tried again.
 pub const SYSLOG_RETRY_SECONDS: u64 = 5;
 /// Between two messages with the log's chain hash.

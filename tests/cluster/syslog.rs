@@ -1,4 +1,4 @@
-//! The audit log reaches a real rsyslog over TLS, through failovers and an outage of the receiver.
+//! The audit log reaches a real rsyslog over TLS, over plain TCP and behind HAProxy, through failovers and outages of the receiver.
 
 use std::collections::BTreeMap;
 use std::process::{Child, Stdio};
@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use crate::support::pair::other;
 use crate::support::people::log_in;
+use crate::support::proxies::Proxy;
 use crate::support::server::free_port;
-use crate::support::{Call, Pair, PairOptions, until};
+use crate::support::{Call, Options, Pair, PairOptions, Server, until};
 
 /// Debian's rsyslog with a certificate of its own. It writes the parsed fields of each message into a file.
 struct Rsyslog {
@@ -19,14 +20,16 @@ struct Rsyslog {
 }
 
 impl Rsyslog {
-    fn new() -> Self {
+    fn new(has_tls: bool) -> Self {
         let (place, port) = (tempfile::tempdir().unwrap(), free_port());
         let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
         let at = place.path().display();
+        let tls =
+            if has_tls { r#"streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon""# } else { "" };
         let config = format!(
             r#"global(workDirectory="{at}" defaultNetstreamDriverCAFile="{at}/cert.pem"
   defaultNetstreamDriverCertFile="{at}/cert.pem" defaultNetstreamDriverKeyFile="{at}/key.pem")
-module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon")
+module(load="imtcp" {tls})
 input(type="imtcp" address="127.0.0.1" port="{port}")
 template(name="fields" type="string" string="%protocol-version% %syslogfacility% %msgid% %msg%\n")
 if $app-name == "holdfast" then action(type="omfile" file="{at}/received" template="fields")
@@ -79,7 +82,7 @@ impl Drop for Rsyslog {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rsyslog_has_every_audit_record_after_two_failovers() {
-    let (mut pair, mut rsyslog) = (Pair::start(PairOptions::default()).await, Rsyslog::new());
+    let (mut pair, mut rsyslog) = (Pair::start(PairOptions::default()).await, Rsyslog::new(true));
     rsyslog.start().await;
     let admin = pair.person(0, &pair.owner);
     let mut settings = json!({"on": true, "host": "127.0.0.1", "port": rsyslog.port});
@@ -143,4 +146,44 @@ async fn rsyslog_has_every_audit_record_after_two_failovers() {
     pair.nodes[active].command(&["log", "chain", "999999"]).run().await.expect(1);
     pair.nodes[other(active)].stop().await;
     pair.nodes[active].stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relay_without_its_receiver_loses_no_record() {
+    let ((mut server, admin), mut rsyslog) = (Server::start_set_up(Options::plain()).await, Rsyslog::new(false));
+    let (port, at) = (free_port(), rsyslog.place.path().to_owned());
+    std::fs::copy(at.join("key.pem"), at.join("cert.pem.key")).unwrap();
+    let relay = format!(
+        "listen syslog\n  bind 127.0.0.1:{port} ssl crt {}/cert.pem\n  server receiver 127.0.0.1:{}",
+        at.display(),
+        rsyslog.port
+    );
+    let _haproxy = Proxy::haproxy(&relay, port).await;
+    let test = async |settings: &Value| {
+        admin.api.post("/admin/syslog/test", settings.clone()).await.expect(200)["error"].take()
+    };
+    let save = async |settings: &Value, version| {
+        admin.api.send(Call::new("PUT", "/api/v1/admin/syslog").json(settings).if_match(version)).await.expect(200)
+    };
+    let status = async || admin.api.get("/admin/syslog").await.expect(200);
+    let count = |rsyslog: &Rsyslog, action: &str| rsyslog.received().iter().filter(|(id, _)| id == action).count();
+
+    let relayed = json!({"on": true, "host": "127.0.0.1", "port": port, "ca_pem": rsyslog.ca_pem});
+    assert_eq!(test(&relayed).await["code"], "syslog_interrupted");
+    save(&relayed, 1).await;
+    until("the alarm", async || admin.finding("syslog_failing").await).await;
+    assert_eq!(status().await["delivered_index"], 0);
+    rsyslog.start().await;
+    // The connection outlasts the relay's idle timeout.
+    until("nothing waits", async || (status().await["waiting"] == 0).then_some(())).await;
+    assert_eq!((status().await["error"].take(), count(&rsyslog, "syslog.update")), (Value::Null, 1));
+
+    let mut direct = json!({"on": true, "host": "127.0.0.1", "port": rsyslog.port, "unencrypted": true});
+    assert_eq!(test(&direct).await, Value::Null);
+    let saved = save(&direct, 2).await;
+    assert_eq!((&saved["host"], &saved["unencrypted"]), (&direct["host"], &direct["unencrypted"]));
+    until("the whole log again", async || (count(&rsyslog, "syslog.update") == 3).then_some(())).await;
+    direct["port"] = port.into();
+    assert_eq!(test(&direct).await["code"], "syslog_interrupted", "plain text at a TLS port");
+    server.stop().await;
 }

@@ -216,11 +216,15 @@ step("the audit log is sent to a syslog server, after a test", async (t) => {
   await button(desk, words.test).click();
   await says(desk, en.security.errors.syslog_tls);
   await look(desk, "syslog-refused");
+  await desk.getByRole("checkbox", { name: words.unencrypted }).check();
+  await says(desk, words.unencrypted_warning);
+  await look(desk, "syslog-unencrypted");
+  await desk.getByRole("checkbox", { name: words.unencrypted }).uncheck();
   await field(desk, words.ca_pem).fill(pem("ca.pem"));
   await button(desk, words.test).click();
   await says(desk, words.test_good);
   await button(desk, en.common.save).click();
-  await says(desk, words.state.current);
+  await desk.getByText(words.state.current).first().waitFor({ timeout: 90_000 });
   assert.match(received, /files\.remove/);
   await visit("/admin/audit?tab=syslog", "syslog", (t) => t.security.syslog.state.current);
   await desk.getByRole("checkbox", { name: words.on }).uncheck();

@@ -99,7 +99,7 @@ pub(super) fn of_calls(app: &AdminState) -> Vec<Finding> {
 
 /// The finding of the syslog server.
 pub(super) fn of_syslog(app: &AdminState) -> Result<Vec<Finding>, ViewError> {
-    let host = audit_log::syslog(app.node.projection())?.host.clone();
+    let host = audit_log::syslog(app.node.projection())?.host_name().to_owned();
     let failing = app.syslog.error().map(|error| {
         let text = format!(
             "The syslog server {host} does not take the audit log ({}). The records are sent once it recovers.",

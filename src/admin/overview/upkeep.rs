@@ -90,7 +90,9 @@ fn certificates(app: &AdminState) -> Result<Vec<(String, Vec<i64>)>, ApiError> {
     let (view, mut bundles) = (app.node.projection(), Vec::new());
     let (mail, syslog, feed) = (notices::mail_rules(view)?, audit_log::syslog(view)?, feed::state(view)?);
     bundles.extend(mail.settings.on.then(|| (format!("SMTP {}", mail.settings.host), mail.settings.ca_pem.clone())));
-    bundles.extend(syslog.on.then(|| (format!("syslog {}", syslog.host), syslog.ca_pem.clone())));
+    bundles.extend(
+        (syslog.on && !syslog.is_unencrypted()).then(|| (format!("syslog {}", syslog.host), syslog.ca_pem.clone())),
+    );
     bundles.push(("webhook CA".to_owned(), outgoing::rules(view)?.ca_pem.clone()));
     bundles.extend(directories::all(view)?.iter().map(|one| (one.settings.name.clone(), one.settings.ca_pem.clone())));
     for target in app.backups.settings()?.targets.into_iter().filter(|target| target.enabled) {

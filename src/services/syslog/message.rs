@@ -1,4 +1,4 @@
-//! Syslog messages (RFC 5424) with the framing for TLS (RFC 5425). Pure.
+//! Syslog messages (RFC 5424) and their framing. Pure.
 
 use std::fmt::Write as _;
 
@@ -19,8 +19,8 @@ pub(super) struct Header<'a> {
     pub(super) at_ms: u64,
 }
 
-/// Appends one framed message. A record that is too long loses `before` and `after`, and says `"truncated": true`.
-pub(super) fn append(out: &mut String, header: &Header<'_>, mut body: Value) {
+/// One message. A record that is too long loses `before` and `after`, and says `"truncated": true`.
+pub(super) fn format(header: &Header<'_>, mut body: Value) -> String {
     let at =
         i64::try_from(header.at_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok()).unwrap_or_default();
     let head = format!("<{PRIORITY}>1 {at:.3} {} holdfast - {} - ", field(header.host, 255), field(header.id, 32));
@@ -29,7 +29,12 @@ pub(super) fn append(out: &mut String, header: &Header<'_>, mut body: Value) {
         (body["before"], body["after"], body["truncated"]) = (Value::Null, Value::Null, true.into());
         text = ascii(&body);
     }
-    out.push_str(&format!("{} {head}{text}", head.len() + text.len()));
+    head + &text
+}
+
+/// TLS counts the bytes (RFC 5425). Plain TCP ends with a line feed, which more receivers understand (RFC 6587); no message contains one.
+pub(super) fn frame(message: &str, is_unencrypted: bool) -> String {
+    if is_unencrypted { format!("{message}\n") } else { format!("{} {message}", message.len()) }
 }
 
 /// A header field: printable ASCII without spaces, or `-`.
@@ -61,9 +66,7 @@ mod tests {
     use super::*;
 
     fn framed(host: &str, body: Value) -> String {
-        let mut out = String::new();
-        append(&mut out, &Header { host, id: "user.create", at_ms: 1_798_243_200_000 }, body);
-        out
+        frame(&format(&Header { host, id: "user.create", at_ms: 1_798_243_200_000 }, body), false)
     }
 
     #[test]

@@ -1,15 +1,14 @@
-//! Sends the audit log to a syslog server over TLS, at least once and in order. The active node does it, and the chat never waits for it.
+//! Sends the audit log to a syslog server, at least once and in order. The active node does it, and the chat never waits for it.
 //!
-//! Syslog has no acknowledgements. So each batch has a connection of its own, and counts as delivered only when the server has closed that in
-//! an orderly way: it has then read everything. How far that has come is noted in the log, where the next active node finds it.
+//! Records are written as they arise, and count as delivered once their connection is confirmed. That position is stored in the log, where the
+//! next active node finds it.
 
+mod connection;
 mod message;
 
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
-use holdfast_base::tls::trust::{HandshakeFailure, exclusive_tls_config};
 use holdfast_core::chat::audit_log;
 use holdfast_core::command::{Actor, Command, Envelope, NoteSyslog};
 use holdfast_core::event::Audit;
@@ -20,20 +19,18 @@ use holdfast_core::view::{Direction, ViewError, ViewExt as _};
 use holdfast_replication::host_name;
 use holdfast_store::node::Node;
 use parking_lot::Mutex;
-use rustls::pki_types::ServerName;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::TcpStream;
 use utoipa::ToSchema;
 
 use crate::limits;
+use connection::Connection;
 use message::Header;
 
 /// How often the audit log is looked at.
 const TICK: Duration = Duration::from_secs(1);
-/// How long a reset is waited for after the server's close. It shows that the server closed before it had read everything.
-const RESET_WAIT: Duration = Duration::from_millis(100);
+const HOLD: Duration = Duration::from_secs(limits::SYSLOG_HOLD_SECONDS);
+const SHORT_HOLD: Duration = Duration::from_secs(limits::SYSLOG_SHORT_HOLD_SECONDS);
 
 /// Why the syslog server does not take messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -60,6 +57,16 @@ struct Progress {
     version: u64,
     index: u64,
     chain_sent: Option<Instant>,
+    /// The records that the last connection has delivered. The next may carry eight times as many, so a slow receiver still advances.
+    count: usize,
+}
+
+/// Why a connection has delivered nothing.
+enum Abort {
+    Failed(SyslogError),
+    State(ViewError),
+    /// The settings or the leader have changed.
+    Superseded,
 }
 
 impl Sender {
@@ -88,62 +95,121 @@ impl Sender {
         }
     }
 
-    /// Sends one batch. Returns how long to wait before the next.
+    /// Uses one connection, if anything is due. Returns how long to wait before the next.
     async fn step(&self, node: &Node, progress: &mut Progress) -> Result<Duration, ViewError> {
         let settings = audit_log::syslog(node.projection())?;
-        if !node.leads() || !settings.on || progress.version != settings.version {
+        if !is_current(node, progress.version)? {
             *self.error.lock() = None;
             *progress = Progress { version: settings.version, ..Progress::default() };
             return Ok(TICK);
         }
         let noted = audit_log::delivered(node.projection())?;
-        // Read first: the batch then has every record up to the hash.
-        let applied = node.applied_index();
-        let (mut batch, indexes) = records(node, progress.index.max(noted))?;
-        let is_all = indexes.len() < limits::SYSLOG_BATCH_RECORDS;
-        let with_chain =
-            is_all && progress.chain_sent.is_none_or(|at| at.elapsed().as_secs() >= limits::SYSLOG_CHAIN_SECONDS);
-        if with_chain && let Ok(chain) = node.log().chain_hash_at(applied) {
-            let body = json!({ "index": applied, "chain": data_encoding::HEXLOWER.encode(&chain) });
-            message::append(&mut batch, &Header { host: &host_name(), id: "log.chain", at_ms: now_ms() }, body);
-        }
-        if batch.is_empty() {
+        progress.index = progress.index.max(noted);
+        if !is_chain_due(progress.chain_sent) && records(node, progress.index, 1)?.1.is_none() {
             return Ok(TICK);
         }
-        if let Err(mut error) = deliver(&settings, &batch).await {
-            let mut known = self.error.lock();
-            match &*known {
-                Some(before) => error.since_ms = before.since_ms,
-                None => tracing::warn!(
-                    code = error.code,
-                    cause = error.detail,
-                    "the audit log cannot be sent to the syslog server"
-                ),
+        // Also while connecting or closing, so that the former server gets nothing more.
+        let sent = tokio::select! {
+            sent = send(node, &settings, progress) => sent,
+            abort = until_superseded(node, settings.version) => Err(abort),
+        };
+        match sent {
+            Ok(next) => *progress = next,
+            Err(Abort::Superseded) => return Ok(Duration::ZERO),
+            Err(Abort::State(error)) => return Err(error),
+            Err(Abort::Failed(error)) => {
+                self.report(error);
+                progress.count = 0;
+                return Ok(Duration::from_secs(limits::SYSLOG_RETRY_SECONDS));
             }
-            *known = Some(error);
-            return Ok(Duration::from_secs(limits::SYSLOG_RETRY_SECONDS));
         }
         *self.error.lock() = None;
-        progress.index = indexes.last().copied().unwrap_or(progress.index);
-        progress.chain_sent = if with_chain { Some(Instant::now()) } else { progress.chain_sent };
         if progress.index > noted {
             let command = Command::NoteSyslog(NoteSyslog { version: settings.version, index: progress.index });
             // If it is not logged, the next active node sends these records again.
             drop(node.propose(&Envelope { actor: Some(Actor::system()), command: Some(command) }).await);
         }
-        Ok(if is_all { TICK } else { Duration::ZERO })
+        Ok(Duration::ZERO)
+    }
+
+    fn report(&self, mut error: SyslogError) {
+        let mut known = self.error.lock();
+        match &*known {
+            Some(before) => error.since_ms = before.since_ms,
+            None => tracing::warn!(
+                code = error.code,
+                cause = error.detail,
+                "the audit log cannot be sent to the syslog server"
+            ),
+        }
+        *known = Some(error);
     }
 }
 
-/// The next audit records after a log index as messages, and their indexes.
-fn records(node: &Node, after: u64) -> Result<(String, Vec<u64>), ViewError> {
+fn is_current(node: &Node, version: u64) -> Result<bool, ViewError> {
+    let settings = audit_log::syslog(node.projection())?;
+    Ok(node.leads() && settings.on && settings.version == version)
+}
+
+async fn until_superseded(node: &Node, version: u64) -> Abort {
+    loop {
+        match is_current(node, version) {
+            Ok(true) => tokio::time::sleep(TICK).await,
+            Ok(false) => return Abort::Superseded,
+            Err(error) => return Abort::State(error),
+        }
+    }
+}
+
+fn is_chain_due(sent: Option<Instant>) -> bool {
+    sent.is_none_or(|at| at.elapsed().as_secs() >= limits::SYSLOG_CHAIN_SECONDS)
+}
+
+/// Writes records as they arise while the connection is held open, and confirms it. Returns the progress after them.
+async fn send(node: &Node, settings: &Syslog, before: &Progress) -> Result<Progress, Abort> {
+    let count_max = (before.count * 8).clamp(limits::SYSLOG_BATCH_RECORDS, limits::SYSLOG_CONNECTION_RECORDS_MAX);
+    let mut connection = Connection::open(settings).await.map_err(Abort::Failed)?;
+    let (mut progress, mut written) = (Progress { count: 0, ..*before }, Instant::now());
+    // The last seconds are left to a receiver that is behind.
+    let is_open =
+        |connection: &Connection, count| connection.age() < if count == 0 { SHORT_HOLD } else { HOLD - TICK * 3 };
+    while is_open(&connection, progress.count) {
+        // Read first: the hash then covers no record that is yet to be written.
+        let (applied, limit) = (node.applied_index(), limits::SYSLOG_BATCH_RECORDS.min(count_max - progress.count));
+        let (mut messages, last) = records(node, progress.index, limit).map_err(Abort::State)?;
+        if !is_current(node, settings.version).map_err(Abort::State)? {
+            return Err(Abort::Superseded);
+        }
+        let (count, is_idle) = (messages.len(), written.elapsed().as_secs() >= limits::SYSLOG_IDLE_SECONDS_MAX);
+        (progress.index, progress.count) = (last.unwrap_or(progress.index), progress.count + count);
+        if is_idle || count < limit && is_chain_due(progress.chain_sent) {
+            messages.extend(chain_message(node, if count < limit { applied } else { progress.index }));
+            progress.chain_sent = Some(Instant::now());
+        }
+        if !messages.is_empty() {
+            connection.write(&messages).await.map_err(Abort::Failed)?;
+            written = Instant::now();
+        }
+        let pause = if count == limits::SYSLOG_BATCH_RECORDS { Duration::from_millis(1) } else { TICK };
+        connection.hold(pause).await.map_err(Abort::Failed)?;
+    }
+    connection.confirm(if progress.count == 0 { SHORT_HOLD } else { HOLD }).await.map_err(Abort::Failed)?;
+    Ok(progress)
+}
+
+/// The chain hash after a log index. If the log no longer has that record, the newest is used.
+fn chain_message(node: &Node, index: u64) -> Option<String> {
+    let hashed = |index| Some((index, node.log().chain_hash_at(index).ok()?));
+    let (index, chain) = hashed(index).or_else(|| hashed(node.applied_index()))?;
+    let body = json!({ "index": index, "chain": data_encoding::HEXLOWER.encode(&chain) });
+    Some(message::format(&Header { host: &host_name(), id: "log.chain", at_ms: now_ms() }, body))
+}
+
+/// The next audit records after a log index as messages, and the index of the last one.
+fn records(node: &Node, after: u64, limit: usize) -> Result<(Vec<String>, Option<u64>), ViewError> {
     let state = node.projection();
-    let found = state.rows::<rows::Audit>(
-        Key::Audit(after + 1)..=Key::Audit(u64::MAX),
-        Direction::Up,
-        limits::SYSLOG_BATCH_RECORDS,
-    )?;
-    let (mut batch, mut indexes) = (String::new(), Vec::new());
+    let found = state.rows::<rows::Audit>(Key::Audit(after + 1)..=Key::Audit(u64::MAX), Direction::Up, limit)?;
+    let (mut messages, mut last) = (Vec::new(), None);
     let host = if found.is_empty() { String::new() } else { host_name() };
     for (key, row) in found {
         let Key::Audit(index) = key else { continue };
@@ -151,10 +217,10 @@ fn records(node: &Node, after: u64) -> Result<(String, Vec<u64>), ViewError> {
         let mut body = json!(Audit::of(index, &*audit_log::visible(state, &row, UserId(0))?));
         body["actor_username"] =
             json!(state.row::<rows::User>(Key::User(UserId(row.actor)))?.map(|user| user.username.clone()));
-        message::append(&mut batch, &Header { host: &host, id: &row.action, at_ms: row.at_ms }, body);
-        indexes.push(index);
+        messages.push(message::format(&Header { host: &host, id: &row.action, at_ms: row.at_ms }, body));
+        last = Some(index);
     }
-    Ok((batch, indexes))
+    Ok((messages, last))
 }
 
 /// Sends one message that says it is a test.
@@ -162,48 +228,12 @@ fn records(node: &Node, after: u64) -> Result<(String, Vec<u64>), ViewError> {
 /// # Errors
 /// Why the server did not take it.
 pub async fn test(settings: &Syslog) -> Result<(), SyslogError> {
-    let mut batch = String::new();
-    message::append(
-        &mut batch,
-        &Header { host: &host_name(), id: "syslog.test", at_ms: now_ms() },
-        json!({ "test": true }),
-    );
-    deliver(settings, &batch).await
+    let header = Header { host: &host_name(), id: "syslog.test", at_ms: now_ms() };
+    let mut connection = Connection::open(settings).await?;
+    connection.write(&[message::format(&header, json!({ "test": true }))]).await?;
+    connection.confirm(SHORT_HOLD).await
 }
 
 fn failure<E: std::fmt::Display>(code: &'static str) -> impl Fn(E) -> SyslogError {
     move |cause| SyslogError { code: code.to_owned(), detail: cause.to_string(), since_ms: now_ms() }
-}
-
-/// Sends messages over a connection of their own, and waits until the server has read them all.
-async fn deliver(settings: &Syslog, batch: &str) -> Result<(), SyslogError> {
-    let ca_pem = settings.ca_pem.clone();
-    // It may read the machine's CA certificates from the disk.
-    let config = tokio::task::spawn_blocking(move || exclusive_tls_config(&ca_pem)).await;
-    let config = config.map_err(failure("syslog_tls"))?.map_err(failure("syslog_tls"))?;
-    let name = ServerName::try_from(settings.host.clone()).map_err(failure("syslog_unreachable"))?;
-    let port = u16::try_from(settings.port).map_err(failure("syslog_unreachable"))?;
-    let sending = async {
-        let socket = TcpStream::connect((settings.host.as_str(), port)).await.map_err(failure("syslog_unreachable"))?;
-        let connector = tokio_rustls::TlsConnector::from(Arc::new(config));
-        let mut stream = connector
-            .connect(name, socket)
-            .await
-            .map_err(|error| failure("syslog_tls")(HandshakeFailure::of(&error)))?;
-        stream.write_all(batch.as_bytes()).await.map_err(failure("syslog_interrupted"))?;
-        stream.shutdown().await.map_err(failure("syslog_interrupted"))?;
-        match stream.read(&mut [0]).await {
-            // Some servers close the socket without TLS's own goodbye.
-            Err(error) if error.kind() != std::io::ErrorKind::UnexpectedEof => {
-                return Err(failure("syslog_interrupted")(error));
-            }
-            Ok(1..) => return Err(failure("syslog_interrupted")("it answers, so it is no syslog server")),
-            _ => {}
-        }
-        tokio::time::sleep(RESET_WAIT).await;
-        let reset = stream.get_ref().0.take_error().map_err(failure("syslog_interrupted"))?;
-        reset.map_or(Ok(()), |error| Err(failure("syslog_interrupted")(error)))
-    };
-    let sent = tokio::time::timeout(Duration::from_secs(limits::SYSLOG_SECONDS_MAX), sending).await;
-    sent.unwrap_or_else(|_| Err(failure("syslog_unreachable")("it does not answer in time")))
 }

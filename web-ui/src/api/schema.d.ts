@@ -2360,7 +2360,7 @@ export interface paths {
         };
         /** Where the audit log is sent, and how far it has come. */
         get: operations["get_admin_syslog"];
-        /** Changes where the audit log is sent. A new host or port gets all records from the first one. */
+        /** Changes where the audit log is sent. A new host, port or transport gets all records from the first one. */
         put: operations["set_admin_syslog"];
         post?: never;
         delete?: never;
@@ -17217,7 +17217,7 @@ export interface components {
              */
             since_ms: number;
         };
-        /** @description A syslog server that takes RFC 5424 over TLS. */
+        /** @description A syslog server that takes RFC 5424 over TLS or plain TCP. */
         SyslogSettings: {
             /** @description The CA certificates that its certificate is verified with, in PEM; absent: those of the machine. */
             ca_pem?: string;
@@ -17227,9 +17227,11 @@ export interface components {
             on: boolean;
             /**
              * Format: int32
-             * @description Its TLS port; 6514 if absent.
+             * @description Its port; if absent, 6514 with TLS and 514 without.
              */
             port?: number | null;
+            /** @description Use plain TCP. Anyone on the network path can then read, change or divert the audit log. */
+            unencrypted?: boolean;
         };
         /** @description The syslog server, and how far the audit log was delivered to it. */
         SyslogStatus: {
@@ -17247,9 +17249,11 @@ export interface components {
             on: boolean;
             /**
              * Format: int32
-             * @description Its TLS port.
+             * @description Its port.
              */
             port: number;
+            /** @description It is reached over plain TCP. */
+            unencrypted: boolean;
             /**
              * Format: int64
              * @description Counts the changes; for `If-Match`.
@@ -17257,7 +17261,7 @@ export interface components {
             version: number;
             /**
              * Format: int64
-             * @description Records that wait, counted up to 1,000.
+             * @description Records whose delivery is not yet confirmed, counted up to 1,000.
              */
             waiting: number;
         };

@@ -25,13 +25,15 @@ pub(crate) struct SyslogStatus {
     on: bool,
     /// The server's name or address.
     host: String,
-    /// Its TLS port.
+    /// Its port.
     port: u32,
+    /// It is reached over plain TCP.
+    unencrypted: bool,
     /// The CA certificates that its certificate is verified with; empty: those of the machine.
     ca_pem: String,
     /// The index of the last audit record that was delivered; 0: none.
     delivered_index: u64,
-    /// Records that wait, counted up to 1,000.
+    /// Records whose delivery is not yet confirmed, counted up to 1,000.
     waiting: u64,
     /// Why the last attempt failed; null: it did not.
     error: Option<SyslogError>,
@@ -39,8 +41,8 @@ pub(crate) struct SyslogStatus {
 
 fn status(app: &AdminState) -> Result<axum::Json<SyslogStatus>, ApiError> {
     let state = app.node.projection();
-    let (rows::Syslog { version, on, host, port, ca_pem }, delivered_index) =
-        ((*audit_log::syslog(state)?).clone(), audit_log::delivered(state)?);
+    let (settings, delivered_index) = (audit_log::syslog(state)?, audit_log::delivered(state)?);
+    let rows::Syslog { version, on, port, .. } = *settings;
     let waiting = if on {
         state.scan(Key::Audit(delivered_index + 1)..=Key::Audit(u64::MAX), Direction::Up, 1_000)?.len() as u64
     } else {
@@ -49,9 +51,10 @@ fn status(app: &AdminState) -> Result<axum::Json<SyslogStatus>, ApiError> {
     Ok(axum::Json(SyslogStatus {
         version,
         on,
-        host,
+        host: settings.host_name().to_owned(),
         port,
-        ca_pem,
+        unencrypted: settings.is_unencrypted(),
+        ca_pem: settings.ca_pem.clone(),
         delivered_index,
         waiting,
         error: app.syslog.error(),
@@ -68,7 +71,7 @@ pub(crate) async fn settings(
     app.look(status).await
 }
 
-/// A syslog server that takes RFC 5424 over TLS.
+/// A syslog server that takes RFC 5424 over TLS or plain TCP.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SyslogSettings {
@@ -76,8 +79,11 @@ pub(crate) struct SyslogSettings {
     on: bool,
     /// Its name or address, as its certificate has it.
     host: String,
-    /// Its TLS port; 6514 if absent.
+    /// Its port; if absent, 6514 with TLS and 514 without.
     port: Option<u16>,
+    /// Use plain TCP. Anyone on the network path can then read, change or divert the audit log.
+    #[serde(default)]
+    unencrypted: bool,
     /// The CA certificates that its certificate is verified with, in PEM; absent: those of the machine.
     #[serde(default)]
     ca_pem: String,
@@ -85,7 +91,8 @@ pub(crate) struct SyslogSettings {
 
 impl SyslogSettings {
     fn row(self, version: u64) -> Result<rows::Syslog, ApiError> {
-        let (host, port) = (self.host.trim().trim_matches(['[', ']']).to_owned(), self.port.unwrap_or(6514));
+        let (prefix, usual_port) = if self.unencrypted { (rows::Syslog::UNENCRYPTED_PREFIX, 514) } else { ("", 6514) };
+        let (host, port) = (self.host.trim().trim_matches(['[', ']']).to_owned(), self.port.unwrap_or(usual_port));
         let ca_pem = self.ca_pem.trim_start_matches('\u{feff}').trim().to_owned();
         let is_host = rustls::pki_types::ServerName::try_from(host.as_str()).is_ok() || host.is_empty() && !self.on;
         let is_pem =
@@ -100,11 +107,11 @@ impl SyslogSettings {
                 ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "syslog_invalid", "This setting cannot be used.");
             return Err(error.with_field(field).with_detail(format!("{field} must be {expected}")));
         }
-        Ok(rows::Syslog { version, on: self.on, host, port: port.into(), ca_pem })
+        Ok(rows::Syslog { version, on: self.on, host: format!("{prefix}{host}"), port: port.into(), ca_pem })
     }
 }
 
-/// Changes where the audit log is sent. A new host or port gets all records from the first one.
+/// Changes where the audit log is sent. A new host, port or transport gets all records from the first one.
 #[utoipa::path(put, path = "/admin/syslog", tag = "audit", request_body = SyslogSettings, security(("bearer" = [])),
     params(("If-Match" = String, Header, description = "The version in quotes")),
     responses((status = 200, body = SyslogStatus), (status = "4XX", body = Problem)))]

@@ -77,9 +77,10 @@ pub(crate) fn note(NoteAudit { event: _, node: _, at_ms: _, detail: _, count: _,
     facts("note_audit", highest(attempts, |FailedSignIns { user: _, address: _, count: _ }| 5).max(5), Late::Gone)
 }
 
-pub(crate) const fn update_syslog(UpdateSyslog { settings }: &UpdateSyslog) -> Facts {
+pub(crate) fn update_syslog(UpdateSyslog { settings }: &UpdateSyslog) -> Facts {
     let Syslog { version: _, on: _, host: _, port: _, ca_pem: _ } = settings;
-    facts("update_syslog", 5, Late::Overruled("where the audit log is sent is what the active says"))
+    let level = if settings.is_unencrypted() { 7 } else { 5 };
+    facts("update_syslog", level, Late::Overruled("where the audit log is sent is what the active says"))
 }
 
 pub(crate) const fn note_syslog(NoteSyslog { version: _, index: _ }: &NoteSyslog) -> Facts {

@@ -133,13 +133,16 @@ fn check_server(app: &AdminState, overview: &Overview) -> Result<Vec<MlpsCheck>,
     let config = &app.insight.loaded.config;
     let has_backup = overview.last_backup_ms().is_some_and(|at_ms| now_ms().abs_diff(at_ms) <= MLPS_BACKUP_AGE_MS_MAX)
         && has_none(&[Code::BackupDamaged, Code::BackupFailing, Code::BackupsPaused, Code::BackupsOnDataDisk]);
-    let has_syslog = audit_log::syslog(app.node.projection())?.on && has_none(&[Code::SyslogFailing]);
+    let syslog = audit_log::syslog(app.node.projection())?;
+    let has_syslog = syslog.on && has_none(&[Code::SyslogFailing]);
     let has_tls = app.tls.is_some() && has_none(&[Code::CertificateExpired, Code::CaCertificateExpired]);
     let is_encrypted = encryption::of_path(&app.data).is_on() && encryption::leaks().is_empty();
     let has_scanner = config.files.virus_scanner.is_some() && has_none(&[Code::FilesNotScanned]);
     Ok(vec![
         if has_syslog && !app.node.leads() {
             manual("syslog", "Check on the leading node, which sends the audit log.")
+        } else if has_syslog && syslog.is_unencrypted() {
+            manual("syslog", "The audit log is sent without TLS. Check that the network path protects it.")
         } else {
             check("syslog", has_syslog, "Needs a syslog server that takes the audit log.")
         },

@@ -12,7 +12,16 @@ import { LIVE_MS, useAct, useRead } from "../../reading";
 import { Card, Facts } from "../../ui/Page";
 import { State } from "../../ui/State";
 import * as calls from "./calls";
-import { bodyOf, DEFAULT_PORT, deliveryOf, type Fields, fieldsOf, TONES, WAITING_MAX } from "./syslog-fields";
+import {
+  bodyOf,
+  defaultPort,
+  deliveryOf,
+  type Fields,
+  fieldsOf,
+  TONES,
+  WAITING_MAX,
+  withTransport,
+} from "./syslog-fields";
 
 export function Syslog() {
   const { canChange } = useAccess();
@@ -44,6 +53,7 @@ function Delivery({ status }: { status: calls.SyslogStatus }) {
           items={[
             [t("security.syslog.host"), status.host],
             [t("security.syslog.port"), String(status.port)],
+            [t("security.syslog.transport"), status.unencrypted ? t("security.syslog.plain_tcp") : "TLS"],
             [
               t("security.syslog.delivered"),
               status.delivered_index ? String(status.delivered_index) : t("console.none"),
@@ -83,7 +93,7 @@ function SyslogForm({ status }: { status: calls.SyslogStatus }) {
     save.reset();
     test.reset();
   };
-  const input = (field: Exclude<keyof Fields, "on">) => ({
+  const input = (field: Exclude<keyof Fields, "on" | "unencrypted">) => ({
     label: t(`security.syslog.${field}`),
     description: t(`security.syslog.${field}_hint`),
     error: wrong === field && t(`security.syslog.${field}_wrong`),
@@ -107,11 +117,28 @@ function SyslogForm({ status }: { status: calls.SyslogStatus }) {
     <Card title={t("security.syslog.settings")}>
       <form ref={form} className="hf-stack se-syslog" onSubmit={onSave}>
         <TextInput {...input("host")} />
-        <TextInput {...input("port")} type="number" min={1} max={65_535} placeholder={String(DEFAULT_PORT)} />
-        <div>
-          <Textarea {...input("ca_pem")} rows={3} resize="vertical" />
-          <TextFile onText={(ca_pem) => change({ ca_pem })} />
-        </div>
+        <TextInput
+          {...input("port")}
+          type="number"
+          min={1}
+          max={65_535}
+          placeholder={String(defaultPort(fields.unencrypted))}
+        />
+        <Checkbox
+          label={t("security.syslog.unencrypted")}
+          checked={fields.unencrypted}
+          onChange={(event) => change(withTransport(fields, event.currentTarget.checked))}
+        />
+        {fields.unencrypted ? (
+          <div className="hf-note" data-tone="warn" role="alert">
+            {t("security.syslog.unencrypted_warning")}
+          </div>
+        ) : (
+          <div>
+            <Textarea {...input("ca_pem")} rows={3} resize="vertical" />
+            <TextFile onText={(ca_pem) => change({ ca_pem })} />
+          </div>
+        )}
         <Checkbox
           label={t("security.syslog.on")}
           description={t("security.syslog.on_hint")}

@@ -1,7 +1,17 @@
 import { expect, test } from "vitest";
-import { bodyOf, deliveryOf, fieldsOf } from "./syslog-fields";
+import { bodyOf, deliveryOf, fieldsOf, withTransport } from "./syslog-fields";
 
-const UNSET = { version: 1, on: false, host: "", port: 6514, ca_pem: "", delivered_index: 0, waiting: 0, error: null };
+const UNSET = {
+  version: 1,
+  on: false,
+  host: "",
+  port: 6514,
+  unencrypted: false,
+  ca_pem: "",
+  delivered_index: 0,
+  waiting: 0,
+  error: null,
+};
 const ON = { ...UNSET, on: true, host: "siem.example.lan" };
 
 test("sending is preselected for the first server only", () => {
@@ -10,8 +20,13 @@ test("sending is preselected for the first server only", () => {
 });
 
 test("an empty port is the default one", () => {
-  expect(bodyOf({ on: true, host: " siem ", port: "", ca_pem: "" })).toMatchObject({ host: "siem", port: 6514 });
+  expect(bodyOf({ ...fieldsOf(ON), host: " siem ", port: "" })).toMatchObject({ host: "siem", port: 6514 });
   expect(bodyOf({ ...fieldsOf(ON), port: "10514" }).port).toBe(10_514);
+});
+
+test("the usual port follows the transport", () => {
+  expect(withTransport(fieldsOf(ON), true).port).toBe("514");
+  expect(withTransport({ ...fieldsOf(ON), port: "10514" }, true).port).toBe("10514");
 });
 
 test("an error counts only while sending is on", () => {
