@@ -400,7 +400,7 @@ fn take_close(payload: BytesMut) -> Result<Incoming, FrameError> {
 }
 
 /// XORs `data` with the repeated key: masks and unmasks. Eight bytes at a time.
-pub(crate) fn apply_mask(data: &mut [u8], key: [u8; 4]) {
+pub fn apply_mask(data: &mut [u8], key: [u8; 4]) {
     let [a, b, c, d] = key;
     let wide = u64::from_ne_bytes([a, b, c, d, a, b, c, d]);
     let (words, rest) = data.as_chunks_mut::<8>();
@@ -414,7 +414,7 @@ pub(crate) fn apply_mask(data: &mut [u8], key: [u8; 4]) {
 
 /// The header bytes of an unmasked frame, to be written in front of a payload that is built in place.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct HeaderBytes {
+pub struct HeaderBytes {
     bytes: [u8; HEADER_BYTES_MAX],
     len: usize,
 }
@@ -440,15 +440,14 @@ impl HeaderBytes {
 
     /// The bytes.
     #[must_use]
-    pub(crate) fn as_slice(&self) -> &[u8] {
+    pub fn as_slice(&self) -> &[u8] {
         &self.bytes[..self.len]
     }
 }
 
 /// The header of a whole, unmasked text frame with a payload of `payload_bytes` bytes.
-#[cfg(test)]
 #[must_use]
-pub(crate) fn text_frame_header(payload_bytes: usize) -> HeaderBytes {
+pub fn text_frame_header(payload_bytes: usize) -> HeaderBytes {
     HeaderBytes::new(Opcode::Text, payload_bytes)
 }
 
@@ -484,8 +483,7 @@ pub fn encode_text_masked(out: &mut BytesMut, payload: &[u8], key: [u8; 4]) {
 }
 
 /// Appends a client's ping. The payload is cut at [`CONTROL_BYTES_MAX`].
-#[cfg(test)]
-pub(crate) fn encode_ping_masked(out: &mut BytesMut, payload: &[u8], key: [u8; 4]) {
+pub fn encode_ping_masked(out: &mut BytesMut, payload: &[u8], key: [u8; 4]) {
     encode_masked(out, Opcode::Ping, control_payload(payload), key);
 }
 
@@ -495,8 +493,7 @@ pub fn encode_pong_masked(out: &mut BytesMut, payload: &[u8], key: [u8; 4]) {
 }
 
 /// Appends a client's close frame; the reason is cut, at a character, to the 123 bytes it may have.
-#[cfg(test)]
-pub(crate) fn encode_close_masked(out: &mut BytesMut, code: u16, reason: &str, key: [u8; 4]) {
+pub fn encode_close_masked(out: &mut BytesMut, code: u16, reason: &str, key: [u8; 4]) {
     let (payload, len) = close_payload(code, reason);
     encode_masked(out, Opcode::Close, &payload[..len], key);
 }

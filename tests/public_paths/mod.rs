@@ -245,6 +245,7 @@ use holdfast::replication::{
 use holdfast::version::{BUILD as _, Build as _};
 
 mod limits;
+mod v0_0;
 mod v0_2;
 mod v0_2_limits;
 mod v0_3;

@@ -16,14 +16,13 @@ const FILE_LINES_MAX: usize = 800;
 /// The longest function, in lines, from its name to its closing brace.
 const FUNCTION_LINES_MAX: usize = 70;
 
-/// Files and functions that are longer, with how long they may be.
-const LONGER: &[(&str, usize)] = &[
-    // Lists of samples and figures, one after the other.
-    ("src/core/command/facts.rs:facts", 197),
-    ("src/core/machine.rs:rule", 116),
-    ("src/core/samples.rs:samples", 135),
-    ("src/store/projection/tests/measure.rs:measure", 81),
-];
+/// Tables with an entry for each command or event. They grow with the product, and have no limit.
+const DISPATCH_TABLES: &[&str] =
+    &["src/core/command.rs", "src/core/event.rs", "src/core/command/facts.rs:facts", "src/core/machine.rs:rule"];
+
+/// Files and functions that are longer, with how long they may be. These numbers are never raised.
+const LONGER: &[(&str, usize)] =
+    &[("src/core/samples.rs:samples", 122), ("src/store/projection/tests/measure.rs:measure", 81)];
 
 /// A call that is not made, why, and where it is made all the same.
 struct Banned {
@@ -63,6 +62,7 @@ const BANNED: &[Banned] = &[
     },
     Banned { call: "Update::configure(", instead: "update::switch, which survives a crash", allowed: &[] },
     Banned { call: "self_replace", instead: "update::switch, which survives a crash", allowed: &[] },
+    Banned { call: "TcpStream::connect", instead: "holdfast_base::dial", allowed: &["src/base/dial.rs", "src/bench/"] },
     Banned {
         call: "http1::handshake(",
         instead: "holdfast_base::http",
@@ -259,12 +259,19 @@ fn files_and_functions_are_short() {
     let mut findings = Vec::new();
     let mut needed = BTreeSet::new();
     let mut measure = |what: String, limit: usize, lines: usize, place: &str| {
+        if DISPATCH_TABLES.contains(&what.as_str()) {
+            needed.insert(what);
+            return;
+        }
         if lines <= limit {
             return;
         }
         needed.insert(what.clone());
         match LONGER.iter().find(|(longer, _)| *longer == what) {
-            Some((_, allowed)) if lines <= *allowed => {}
+            Some((_, allowed)) if lines == *allowed => {}
+            Some((_, allowed)) if lines < *allowed => {
+                findings.push(format!("{what} has {lines} lines now: lower its number"))
+            }
             _ => findings.push(format!("{what} has {lines} lines, at most {limit} ({place})")),
         }
     };
@@ -279,8 +286,8 @@ fn files_and_functions_are_short() {
             }
         }
     }
-    let unneeded = LONGER.iter().filter(|(what, _)| !needed.contains(*what));
-    findings.extend(unneeded.map(|(what, _)| format!("{what} is short enough now: take it off the list")));
+    let unneeded = LONGER.iter().map(|(what, _)| what).chain(DISPATCH_TABLES).filter(|what| !needed.contains(**what));
+    findings.extend(unneeded.map(|what| format!("{what} is short enough now, or gone: take it off the list")));
     judge("too long", &findings);
 }
 

@@ -3,7 +3,7 @@
 
 /// One field of a section, as the example file and the error messages need it.
 #[derive(Clone, Debug)]
-pub(crate) struct FieldDoc {
+pub struct FieldDoc {
     /// The key.
     pub name: &'static str,
     /// The lines of its doc comment.
@@ -15,7 +15,7 @@ pub(crate) struct FieldDoc {
 }
 
 /// A section of the configuration file.
-pub(crate) trait Section {
+pub trait Section {
     /// The name in brackets.
     const NAME: &'static str;
     /// The lines of the section's doc comment.

@@ -14,16 +14,17 @@ mod media;
 mod sections;
 mod warnings;
 
+pub use crate::address::is_host_name;
+pub use error::{ConfigError, ConfigSource};
 pub use example::example_file;
 pub use explain::Setting;
 pub use load::{FlagSettings, Loaded, Sources, load};
-pub(crate) use macros::{FieldDoc, Section};
+pub use macros::{FieldDoc, Section};
 pub use media::MEDIA_PORT_MIN;
-pub use sections::AuthConfig;
-pub(crate) use sections::{
-    BackupConfig, CallsConfig, FilesConfig, LimitsConfig, LoggingConfig, PairConfig, SearchConfig, ServerConfig,
-    SitesConfig, StorageConfig, TlsConfig, UpdateConfig,
+pub use sections::{
+    AuthConfig, BackupConfig, LimitsConfig, LoggingConfig, PairConfig, ServerConfig, StorageConfig, TlsConfig,
 };
+pub(crate) use sections::{CallsConfig, FilesConfig, SearchConfig, SitesConfig, UpdateConfig};
 
 use serde::{Deserialize, Serialize};
 
@@ -61,7 +62,7 @@ pub struct Config {
 
 /// A section as a value: its name, its comment, its fields.
 #[derive(Clone, Debug)]
-pub(crate) struct SectionDoc {
+pub struct SectionDoc {
     /// The name in brackets.
     pub name: &'static str,
     /// The lines of its comment.
@@ -71,7 +72,8 @@ pub(crate) struct SectionDoc {
 }
 
 /// All sections in the order of the example file.
-pub(crate) fn sections() -> Vec<SectionDoc> {
+#[must_use]
+pub fn sections() -> Vec<SectionDoc> {
     fn doc<S: Section>() -> SectionDoc {
         SectionDoc { name: S::NAME, docs: S::DOCS, fields: S::fields() }
     }

@@ -15,7 +15,7 @@ mod install;
 mod server;
 pub mod trust;
 
-pub(crate) use error::TlsError;
+pub use error::TlsError;
 pub use info::{CertificateInfo, expiry_dates};
 pub use server::{ServerTls, TlsOptions, Upload, read_ca, read_served};
 

@@ -13,6 +13,5 @@ pub mod sign_in_limit;
 pub mod tries;
 
 pub use file_keys::{by_ticket, ticket};
-pub(crate) use sessions::AuthError;
 pub(crate) use sessions::signed_in;
-pub use sessions::{Identity, authenticate};
+pub use sessions::{AuthError, Identity, authenticate};

@@ -31,7 +31,7 @@ pub use crate::gossip::{AnswerPart, AnswerState};
 pub(crate) use changes::Change;
 pub use events::LiveEvent;
 pub use history::Cursor;
-pub use hub::Hub;
+pub use hub::{Hub, HubStats};
 pub use notification::{Notification, Reason};
 pub use outbox::CloseReason;
 pub use protocol::handshake_accept;
