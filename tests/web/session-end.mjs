@@ -50,8 +50,9 @@ const isSignedOut = (tab = page) => tab.getByLabel(en.login.username).waitFor();
 const isOverOnServer = (ended) => until("the end on the server", async () => (await send(ended, "GET", "/me")).status() === 401);
 const count = (kind, number = 1) => fill(en.session[`${kind}_${number === 1 ? "one" : "other"}`], { count: number });
 
-function cachedText() {
-  const files = readdirSync(`${PROFILE}/Default/Cache`, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
+/** The content of the profile's files below a folder. */
+function diskText(folder) {
+  const files = readdirSync(`${PROFILE}/${folder}`, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
   const read = (file) => {
     try {
       return readFileSync(`${file.parentPath ?? file.path}/${file.name}`, "latin1");
@@ -59,9 +60,9 @@ function cachedText() {
       return "";
     }
   };
-  return files.map(read).join();
+  return files.map(read).join().replaceAll("\0", "");
 }
-const isCached = (text = cachedText()) => [WORD, ...fileIds].some((word) => text.includes(word));
+const isCached = (text = diskText("Default/Cache")) => [WORD, ...fileIds].some((word) => text.includes(word));
 
 async function signIn({ username = "marc", isShared = false } = {}) {
   await page.getByLabel(en.login.username).fill(username);
@@ -129,6 +130,7 @@ async function isForgotten(ended) {
     return ![WORD, ended, marc.user.id].some((word) => stored.includes(word));
   });
   await until("an empty cache", () => !isCached());
+  await until("no attachment on the disk", () => !diskText("Default/IndexedDB").includes(`${WORD} attached`));
   assert.deepEqual(await context.cookies(), []);
   assert.ok(!(await page.content()).includes(WORD));
   const statuses = await page.evaluate((all) => Promise.all(all.map(async (one) => (await fetch(one)).status)), [...history]);
@@ -235,10 +237,15 @@ step("a shared computer stores nothing, keeps the session over a reload, and sha
   await until("the draft", async () => (await field().inputValue()) === `${WORD} draft`);
   await field().fill("");
   await isClean(page);
+  await page.goto(`${base}/c/${channel}?another-page`);
+  await page.goBack();
+  await field().waitFor();
+  await until("the sessionStorage on the disk", () => diskText("Default/Session Storage").includes("holdfast.shared"));
+  const [disk, pad] = [diskText(""), await page.evaluate(() => window.name.slice(20, 80))];
+  assert.deepEqual([pad.length, disk.includes(pad), disk.includes(token)], [60, false, false]);
 });
 
-step("a tab of a shared computer that is restored ends its session", async () => {
-  // Going back restores the tab's sessionStorage, as reopening it does.
+step("a tab of a shared computer that returns from elsewhere ends its session", async () => {
   await page.goto("about:blank");
   const leftMs = Date.now();
   await until("some seconds", () => Date.now() > leftMs + 2_000);

@@ -3,7 +3,7 @@
 // On a shared computer it is in the memory of one tab.
 import { isEmbedded, isWebView } from "../embed/mode";
 import { attempt } from "../session/attempt";
-import { handOver, isRecent, takeHandover } from "../session/handover";
+import { dropPad, handOver, isRecent, preparePad, takeHandover } from "../session/handover";
 
 const KEY = "holdfast.token";
 /** Tells the other tabs that the user signed out. It holds the end of the token, which names the session. */
@@ -23,7 +23,7 @@ const listeners = new Set<() => void>();
 const endListeners: ((ending: Ending) => void)[] = [];
 
 const handover = isEmbedded ? null : takeHandover();
-/** The session of a shared computer whose window was closed and then restored. It has to be ended on the server. */
+/** The session of a shared computer whose tab has come back from another site. It has to be ended on the server. */
 export const abandonedToken = handover && !handover.isReload ? handover.token : null;
 
 let isShared = handover?.isReload ?? false;
@@ -65,6 +65,7 @@ export function beginSession(next: string, onSharedComputer: boolean): void {
   if (next === token) return;
   if (token !== null) setToken(null);
   isShared = onSharedComputer;
+  if (isShared) preparePad();
   token = next;
   endReason = null;
   attempt(() => storage()?.setItem(KEY, next), undefined);
@@ -77,6 +78,7 @@ function end(reason: EndReason, isSuperseded: boolean): void {
   const isVoluntary =
     reason === "signed_out" || attempt(() => storage()?.getItem(SIGNED_OUT_KEY), null) === nameOf(ended);
   token = null;
+  dropPad();
   endReason = isVoluntary ? "signed_out" : reason;
   for (const listener of endListeners) listener({ token: ended, isVoluntary, isSuperseded });
 }

@@ -107,7 +107,8 @@ export async function find(key: string): Promise<Kept | null> {
   if (held) return held;
   try {
     const mark = await within<Mark | undefined>("readonly", (deal) => deal.objectStore(MARKS).get(key));
-    const file = await within<File | undefined>("readonly", (deal) => deal.objectStore(FILES).get(key));
+    const read = () => within<File | undefined>("readonly", (deal) => deal.objectStore(FILES).get(key));
+    const file = added.get(key)?.file ?? (await read());
     return mark && file ? { mark, file } : null;
   } catch {
     return null;
@@ -125,16 +126,21 @@ export async function list(userId: string, nowMs: number): Promise<Mark[]> {
 
 type OfUser = (userId: string) => boolean;
 
-/** Removes the stored files of some users in one transaction, and returns them. */
-export async function removeStored(isRemoved: OfUser): Promise<Kept[]> {
+/**
+ * Removes the stored files of some users in one transaction, and returns those that `isRead` selects. The browser keeps a file that was
+ * read on the disk until the page lets go of it.
+ */
+export async function removeStored(isRemoved: OfUser, isRead?: (mark: Mark) => boolean): Promise<Kept[]> {
   const removed: Kept[] = [];
   await within("readwrite", (deal) => {
     const [marks, files] = [deal.objectStore(MARKS), deal.objectStore(FILES)];
     const all: IDBRequest<Mark[]> = marks.getAll();
     all.onsuccess = () => {
       for (const mark of all.result.filter(({ user_id }) => isRemoved(user_id))) {
-        const found: IDBRequest<File | undefined> = files.get(mark.key);
-        found.onsuccess = () => found.result && removed.push({ mark, file: found.result });
+        if (isRead?.(mark)) {
+          const found: IDBRequest<File | undefined> = files.get(mark.key);
+          found.onsuccess = () => found.result && removed.push({ mark, file: found.result });
+        }
         files.delete(mark.key);
         marks.delete(mark.key);
       }
@@ -149,9 +155,8 @@ export async function takeAll(isRemoved: OfUser, isReturned: OfUser): Promise<Ke
   const taken = new Map([...added].filter(([, { mark }]) => isReturned(mark.user_id)));
   added.clear();
   unstored.clear();
-  for (const { mark, file } of await removeStored(isRemoved)) {
-    if (taken.has(mark.key) || !isReturned(mark.user_id)) continue;
-    // The browser keeps a removed file on the disk for as long as the page refers to it.
+  const isRead = (mark: Mark) => isReturned(mark.user_id) && !taken.has(mark.key);
+  for (const { mark, file } of await removeStored(isRemoved, isRead)) {
     const content = await file.arrayBuffer().catch(() => null);
     if (content) taken.set(mark.key, { mark, file: new File([content], file.name, { type: file.type }) });
   }

@@ -8,6 +8,7 @@ import { shared } from "../ui/shared";
 import { attempt } from "./attempt";
 import { closeData, entries, openData, sessionData, userOf } from "./data";
 import { embeddedUsers } from "./embedded";
+import { dropPad, preparePad, seal, unseal } from "./handover";
 import { clearHttpCaches, HTTP_CACHE_KEYS } from "./http-cache";
 import { PENDING_KEY } from "./sign-out";
 import { countUnsent, isUnsent, NOTHING } from "./unsent";
@@ -102,20 +103,17 @@ export async function resumeAs(id: string): Promise<void> {
 }
 
 // On a shared computer, what is unsent goes from one page of the tab to the next as the token does.
-function takeUnsent(): [string, string][] {
-  return attempt(() => {
-    const found = JSON.parse(sessionStorage.getItem(HANDOVER_KEY) ?? "[]");
-    sessionStorage.removeItem(HANDOVER_KEY);
-    return found;
-  }, []);
-}
-
 if (!isEmbedded) {
-  const handed = takeUnsent();
-  if (isSharedComputer()) for (const entry of handed) sessionData.set(...entry);
-  window.addEventListener("pageshow", takeUnsent);
+  const takeUnsent = () => {
+    const handed = unseal<[string, string][]>(HANDOVER_KEY) ?? [];
+    if (isSharedComputer() && getToken() !== null) preparePad();
+    else dropPad();
+    return handed;
+  };
+  for (const entry of takeUnsent()) if (isSharedComputer()) sessionData.set(...entry);
+  window.addEventListener("pageshow", ({ persisted }) => persisted && takeUnsent());
   window.addEventListener("pagehide", () => {
     const unsent = isSharedComputer() ? entries().filter(isUnsent) : [];
-    if (unsent.length > 0) attempt(() => sessionStorage.setItem(HANDOVER_KEY, JSON.stringify(unsent)), undefined);
+    if (unsent.length > 0) seal(HANDOVER_KEY, unsent);
   });
 }

@@ -114,17 +114,26 @@ test("a sign-out without a connection is finished by the next page, which is not
 
 test("a shared computer stores nothing, and keeps the session over a reload", async () => {
   await writing(true);
-  expect(stored()).toBe("[{},{}]");
   window.dispatchEvent(new Event("pagehide"));
+  expect(stored()).not.toMatch(/hf_first|secret/);
   const next = await page();
-  expect([next.getToken(), next.loadDraft("1", "7"), stored()]).toEqual(["hf_first", "secret", "[{},{}]"]);
+  expect([next.getToken(), next.loadDraft("1", "7")]).toEqual(["hf_first", "secret"]);
+  expect([Object.keys(localStorage), Object.keys(sessionStorage)]).toEqual([[], ["holdfast.shared.used"]]);
 });
 
-test("a restored tab of a shared computer ends its session", async () => {
+test("what a closed tab of a shared computer has stored cannot be read", async () => {
+  await writing(true);
+  window.dispatchEvent(new Event("pagehide"));
+  window.name = "";
+  const next = await page();
+  expect([next.getToken(), next.loadDraft("1", "7")]).toEqual([null, ""]);
+});
+
+test("a tab of a shared computer that returns from another site ends its session", async () => {
   await writing(true);
   window.dispatchEvent(new Event("pagehide"));
   vi.setSystemTime(Date.now() + 3_000);
   const next = await page();
   await next.finishSignOuts();
-  expect([next.getToken(), logouts().length, stored()]).toEqual([null, 1, "[{},{}]"]);
+  expect([next.getToken(), logouts().length, window.name]).toEqual([null, 1, ""]);
 });

@@ -17,26 +17,25 @@ interface Pending {
   /** The nodes of the site that the page was at, and the header that names it. */
   nodes: string[];
   site: Record<string, string>;
-  /** Kept in this tab only. */
+  /** Kept only in this page's memory. */
   isShared: boolean;
 }
 
 /** Whether the server has yet to learn of a sign-out; "tab" if that depends on this tab staying open. */
 export const unfinishedSignOut = shared<"browser" | "tab" | null>(null);
 
-const storageOf = (isShared: boolean) => (isShared ? sessionStorage : localStorage);
-const stored = (isShared: boolean): Pending[] =>
-  attempt(() => JSON.parse(storageOf(isShared).getItem(PENDING_KEY) ?? "[]"), []);
+const stored = (): Pending[] => attempt(() => JSON.parse(localStorage.getItem(PENDING_KEY) ?? "[]"), []);
 
 /** By token. The storage may be forbidden. */
 const pending = new Map<string, Pending>();
 
 function store({ token, isShared }: Pending): void {
+  if (isShared) return;
   const entry = pending.get(token);
-  const list = [...stored(isShared).filter((other) => other.token !== token), ...(entry ? [entry] : [])];
+  const list = [...stored().filter((other) => other.token !== token), ...(entry ? [entry] : [])];
   attempt(() => {
-    if (list.length === 0) storageOf(isShared).removeItem(PENDING_KEY);
-    else storageOf(isShared).setItem(PENDING_KEY, JSON.stringify(list));
+    if (list.length === 0) localStorage.removeItem(PENDING_KEY);
+    else localStorage.setItem(PENDING_KEY, JSON.stringify(list));
   }, undefined);
 }
 
@@ -66,7 +65,7 @@ let retry: ReturnType<typeof setTimeout> | undefined;
 
 /** Tells the server of every sign-out that it has not confirmed, also those of other tabs and earlier pages. */
 export async function finishSignOuts(): Promise<void> {
-  for (const entry of [...stored(false), ...stored(true)]) pending.set(entry.token, entry);
+  for (const entry of stored()) pending.set(entry.token, entry);
   if (pending.size === 0) return;
   const notice = setTimeout(report, NOTICE_MS);
   await Promise.all(
