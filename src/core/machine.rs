@@ -155,7 +155,7 @@ impl Machine {
         let ruled = ruled.and_then(|reply| if is_merge { Ok(reply) } else { hearing::hear(&mut ctx).map(|()| reply) });
         let ruled =
             ruled.and_then(|reply| Ok(crate::feed::record(&mut ctx, (entry.id(), command), view).map(|()| reply)?));
-        let ruled = ruled.and_then(|reply| readers::changes::observe(&mut ctx, command).map(|()| reply));
+        let ruled = ruled.and_then(|reply| readers::changes::observe(&mut ctx, command, view).map(|()| reply));
         match ruled.and_then(|reply| Ok(indexes::update(&mut ctx.changes, view).map(|()| reply)?)) {
             Ok(reply) => Ok(Applied {
                 writes: ctx.changes.into_writes(),

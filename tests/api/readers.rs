@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 
+use crate::support::apps::TestApp;
+use crate::support::imports::{Mattermost, post};
 use crate::support::people::{client_id, log_in};
 use crate::support::readers::line;
 use crate::support::retention::{Clock, expire, shorten};
@@ -52,6 +54,33 @@ async fn each_change_leaves_a_line_that_is_no_message_and_expires_with_the_messa
     clock.set(8);
     expire(&server).await;
     assert_eq!(ben.reader_changes(&channel).await, []);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_later_import_and_an_enabled_account_leave_a_line() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let export = |names: &[&str]| {
+        let export = names.iter().fold(Mattermost::new(), |export, name| export.user(name, &["board"], json!({})));
+        export.post("board", post("anna", 1, "figures", json!({})))
+    };
+    server.import(&export(&["anna"]), &[]).await;
+    let anna = server.imported_person("anna").await;
+    let channel = anna.conversation("board").await;
+    assert_eq!(anna.reader_changes(&channel).await, []);
+    server.import(&export(&["anna", "dan"]), &[]).await;
+    server.finish_import().await;
+    let dan = server.imported_person("dan").await;
+    assert_eq!(anna.reader_changes(&channel).await[0].1, std::slice::from_ref(&dan.id));
+
+    for (disabled, list) in [(true, "removed"), (false, "added")] {
+        let path = format!("/users/{}", dan.id);
+        let version = owner.api.get(&path).await.expect(200)["version"].as_u64().unwrap();
+        owner.api.patch(&path, version, json!({"disabled": disabled})).await.expect(200);
+        let lines = anna.api.get(&format!("/channels/{channel}/reader-changes")).await.expect(200);
+        let reader = &lines["items"][0][list]["items"][0];
+        assert_eq!([&reader["kind"], &reader["id"]], ["account", &dan.id]);
+    }
     server.stop().await;
 }
 
@@ -113,6 +142,11 @@ async fn an_account_whose_password_an_admin_chose_waits_for_a_manager() {
     manager.set_rule(&channel, json!({"group_ids": [group], "approve": [reset.id]})).await;
     manager.until_with(&channel, &[&known, &invited, &reset]).await;
     assert_eq!(manager.rule(&channel).await["unverified"], 1);
+
+    let app = TestApp::create(&owner, "member").await;
+    let user = app.key.put("/app/users/clerk", json!({"display_name": "Clerk", "role": "member"})).await.expect(200);
+    owner.change_group(&group, json!({"add": [user["id"]]})).await;
+    until("the app's user waits", async || (manager.rule(&channel).await["unverified"] == 2).then_some(())).await;
     server.stop().await;
 }
 

@@ -385,7 +385,7 @@ fn messages() -> Vec<Route> {
 /// Stored files, the checklist of a restore, syslog.
 fn safety() -> Vec<Route> {
     use Who::{Admin, Auditor};
-    let syslog = json!({"on": false, "host": "127.0.0.1", "port": 1, "ca_pem": ""});
+    let syslog = json!({"on": false, "host": "127.0.0.1", "port": 1, "ca_pem": "", "unencrypted": false});
     vec![
         route("GET", "/admin/files", Auditor),
         with_body("POST", "/admin/files/removal", Admin, json!({"ids": []})),

@@ -65,7 +65,7 @@ pub(super) fn check_writes(command: &c::AppCommand, actor: &Actor, writes: &[Wri
             (Key::App(_) | Key::AppKey(_), _) => holdfast::core::chat::sponsors::is_admin(after, actor.user).unwrap(),
             (_, Some(Value::User(user))) => owns(user.id) && user.role() <= Role::Member,
             (_, Some(Value::Session(session))) => owns(session.user),
-            (Key::Channel(id) | Key::ChannelHead(id) | Key::Lineage(id) | Key::ReaderChange(id, _), _) => owns(id.0),
+            (Key::Channel(id) | Key::ChannelHead(id) | Key::Lineage(id), _) => owns(id.0),
             (Key::LastUse(user), _) => owns(user.0),
             (
                 Key::Member(id, user) | Key::Membership(user, id) | Key::HeldMember(id, user) | Key::Newcomer(user, id),
@@ -75,6 +75,7 @@ pub(super) fn check_writes(command: &c::AppCommand, actor: &Actor, writes: &[Wri
                 key,
                 Key::AppRecord(_)
                     | Key::Audit(_)
+                    | Key::ReaderChange(..)
                     | Key::Username(_)
                     | Key::SessionToken(_)
                     | Key::UserSession(..)

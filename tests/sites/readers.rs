@@ -35,3 +35,24 @@ async fn another_site_shows_the_line_keeps_the_restriction_and_ends_the_tickets(
     until("the ticket has ended there", async || (of_session().await == 401).then_some(())).await;
     assert_eq!(of_object().await, 200);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_visit_during_a_cut_leaves_a_line_at_the_other_site() {
+    let (first, owner, _) = Site::first().await;
+    let (ann, ben, cy) = (owner.hire_into("").await, owner.hire_into("").await, owner.hire_into("").await);
+    let channel = owner.channel("private", &[&ann, &cy]).await;
+    let second = first.linked("Guangzhou").await;
+    let (there, seat) = (second.sign_in(&owner).await, |id: &str| format!("/channels/{channel}/members/{id}"));
+    first.cut(&second).await;
+    there.api.put(&seat(&ben.id), json!({})).await.expect(200);
+    // A removal at both sites is no visit.
+    for (manager, member) in [(&there, &ben), (&there, &cy), (&owner, &cy)] {
+        manager.api.delete(&seat(&member.id)).await.expect(204);
+    }
+    second.dial(&first).await;
+    second.sync(&first).await;
+    let lines = [line(&owner.id, &[], &[&cy]), line("", &[&ben], &[])];
+    assert_eq!(ann.reader_changes(&channel).await, lines);
+    let newest = ann.api.get(&format!("/channels/{channel}/reader-changes")).await.expect(200);
+    assert_eq!(newest["items"][0]["added"]["items"][0]["kind"], "visitor");
+}

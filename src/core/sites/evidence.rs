@@ -17,8 +17,8 @@ use crate::ids::{ChannelId, UserId};
 use crate::retention::coverage::Coverage;
 use crate::retention::row::{Preserved, Removal};
 use crate::retention::{self, preserve};
-use crate::rows::Message;
-use crate::view::View;
+use crate::rows::{Message, Value};
+use crate::view::{View, Write};
 
 fn of_value(name: &Name, value: MessageValue) -> Preserved {
     let MessageValue { sender, body, created_offset_ms, edited_ms, files, extras, transcript, .. } = value;
@@ -46,6 +46,18 @@ pub(crate) fn last_writer(view: &dyn View, stream: ChannelId, id: u64) -> Read<u
 /// When and by whom a cell was last written; `None` without sites.
 pub(crate) fn last_write(view: &dyn View, name: &Name) -> Read<Option<(u64, u64)>> {
     Ok(cells::get(view, name)?.versions.last().map(|version| (version.stamp.ms, version.user)))
+}
+
+/// The name of a member cell whose change shows that its user was a member at another site, and is none now.
+pub(crate) fn ended_membership(write: &Write) -> Option<&Name> {
+    let Some(Value::SiteCell(new)) = &write.after else { return None };
+    if new.name.kind() != Kind::Member || !super::values::shown(&new.name, &new.cell).is_empty() {
+        return None;
+    }
+    let old = if let Some(Value::SiteCell(old)) = &write.before { old.cell.versions.as_slice() } else { &[] };
+    let (known, fresh): (Vec<_>, Vec<_>) = new.cell.versions.iter().partition(|version| old.contains(version));
+    // A removal beside a known one is concurrent with it, and says nothing new.
+    fresh.iter().any(|version| known.is_empty() || !version.value.is_empty()).then_some(&new.name)
 }
 
 /// Whether a site knows a conversation as a direct or group message.

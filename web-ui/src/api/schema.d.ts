@@ -15230,7 +15230,7 @@ export interface components {
          * @description What can read a channel.
          * @enum {string}
          */
-        ReaderKind: "user" | "webhook" | "assistant";
+        ReaderKind: "user" | "webhook" | "assistant" | "account" | "visitor";
         /**
          * @description How a server sends a model's reasoning.
          * @enum {string}

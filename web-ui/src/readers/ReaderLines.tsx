@@ -3,7 +3,7 @@ import "./readers.css";
 import { Fragment, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { useNames } from "../chat/names";
-import { fullDate, lately } from "../i18n/format";
+import { fullDate, shortDate } from "../i18n/format";
 import { useLive } from "../store/live";
 import type { ReaderChange } from "./changes";
 
@@ -11,6 +11,8 @@ type Reader = ReaderChange["added"]["items"][number];
 
 /** More names are shown on request. */
 const SHOWN_MAX = 8;
+
+const wordingOf = ({ kind }: Reader) => (kind === "visitor" || kind === "account" ? kind : "member");
 
 /** The changes after the messages `from` to `to`. */
 export function ReaderLines({ changes, from, to }: { changes: readonly ReaderChange[]; from: number; to: number }) {
@@ -25,8 +27,9 @@ function Line({ change }: { change: ReaderChange }) {
   const users = useLive((state) => state.users);
   const [isWhole, setWhole] = useState(false);
   const nameOf = ({ kind, id, name }: Reader): string => {
-    if (kind !== "user") return t(`readers.${kind}`, { name });
+    if (kind === "webhook" || kind === "assistant") return t(`readers.${kind}`, { name });
     const known = names(id);
+    if (users[id]?.role === "bot") return t("readers.bot", { name: known });
     return id in users ? known : name;
   };
   const { actor } = change;
@@ -35,12 +38,19 @@ function Line({ change }: { change: ReaderChange }) {
     const others = items.filter(({ id }) => id !== actor?.id);
     const shown = isWhole ? others : others.slice(0, SHOWN_MAX);
     const more = count - items.length + others.length - shown.length;
-    const list = shown.map(nameOf).join(t("nav.and"));
-    const words = { actor: actor ? nameOf(actor) : "", names: more > 0 ? t("readers.more", { list, more }) : list };
-    return [
-      ...(others.length < items.length ? [t(`readers.${what}_self`, words)] : []),
-      ...(others.length > 0 ? [t(actor ? `readers.${what}_by` : `readers.${what}`, words)] : []),
-    ];
+    const actorName = actor ? nameOf(actor) : "";
+    const wordings = [...new Set(shown.map(wordingOf))];
+    const groups = wordings.map((wording, at) => {
+      const list = shown
+        .filter((reader) => wordingOf(reader) === wording)
+        .map(nameOf)
+        .join(t("nav.and"));
+      const names = more > 0 && at === wordings.length - 1 ? t("readers.more", { list, more }) : list;
+      if (wording === "visitor") return t("readers.visitor", { names });
+      if (wording === "account") return t(`readers.${what}_account`, { names });
+      return t(actor ? `readers.${what}_by` : `readers.${what}`, { actor: actorName, names });
+    });
+    return [...(others.length < items.length ? [t(`readers.${what}_self`, { actor: actorName })] : []), ...groups];
   });
   const isCut = !isWhole && Math.max(change.added.items.length, change.removed.items.length) > SHOWN_MAX;
   return (
@@ -56,7 +66,7 @@ function Line({ change }: { change: ReaderChange }) {
         </button>
       ) : null}{" "}
       <time dateTime={new Date(change.at_ms).toISOString()} title={fullDate(change.at_ms)}>
-        {lately(change.at_ms, Date.now())}
+        {shortDate(change.at_ms)}
       </time>
     </p>
   );

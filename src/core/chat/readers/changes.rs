@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::row::{Newcomer, Reader, ReaderChange, ReaderKind, Readers};
+use crate::access;
 use crate::chat::{Context, Ruled, channels, head, history};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
@@ -40,6 +41,8 @@ struct Step {
     joined_ms: Option<u64>,
 }
 
+type Steps = BTreeMap<ChannelId, Vec<Step>>;
+
 /// An integration, and the channels that it reads.
 fn integration(row: Option<&Value>) -> Option<(Reader, Vec<u64>)> {
     let reader = |kind: ReaderKind, id, name: &str| Reader { kind: kind.into(), id, name: name.to_owned() };
@@ -54,7 +57,7 @@ fn integration(row: Option<&Value>) -> Option<(Reader, Vec<u64>)> {
     }
 }
 
-fn collect(write: &Write, steps: &mut BTreeMap<ChannelId, Vec<Step>>) {
+fn collect(write: &Write, steps: &mut Steps) {
     match write.key {
         Key::Member(channel, user) if write.before.is_some() != write.after.is_some() => {
             let joined_ms = if let Some(Value::Member(row)) = &write.after { Some(row.joined_ms) } else { None };
@@ -74,14 +77,42 @@ fn collect(write: &Write, steps: &mut BTreeMap<ChannelId, Vec<Step>>) {
     }
 }
 
-/// Runs after each rule.
-pub(crate) fn observe(ctx: &mut Context<'_>, command: &Command) -> Ruled<()> {
-    let mut steps = BTreeMap::new();
+/// The changes that leave a channel's members as they are.
+fn collect_indirect(view: &dyn View, write: &Write, is_received: bool, steps: &mut Steps) -> Read<()> {
+    let step = |kind: ReaderKind, id, is_added| Step {
+        reader: Reader { kind: kind.into(), id, ..Reader::default() },
+        is_added,
+        joined_ms: None,
+    };
+    let mut add = |channel, step: Step| {
+        let steps = steps.entry(channel).or_default();
+        if steps.iter().all(|other| other.reader.id != step.reader.id) {
+            steps.push(step);
+        }
+    };
+    if let (Some(Value::User(old)), Some(Value::User(new))) = (&write.before, &write.after)
+        && old.disabled != new.disabled
+    {
+        for channel in access::channels_of(view, UserId(new.id))? {
+            add(channel, step(ReaderKind::Account, new.id, old.disabled));
+        }
+    } else if is_received && let Some(name) = sites::evidence::ended_membership(write) {
+        add(ChannelId(name.scope), step(ReaderKind::Visitor, name.user, true));
+    }
+    Ok(())
+}
+
+/// Runs after each rule. `before` is the state without the entry.
+pub(crate) fn observe(ctx: &mut Context<'_>, command: &Command, before: &dyn View) -> Ruled<()> {
+    let (mut steps, is_received) = (Steps::new(), matches!(command, Command::Site(_)));
     ctx.changes.writes().iter().for_each(|write| collect(write, &mut steps));
+    for write in ctx.changes.writes() {
+        collect_indirect(before, write, is_received, &mut steps)?;
+    }
     if steps.is_empty() || !has_fifth_rules(&ctx.changes)? {
         return Ok(());
     }
-    for (id, steps) in steps {
+    for (id, mut steps) in steps {
         for step in steps.iter().filter(|step| !step.is_added) {
             let key = Key::Newcomer(UserId(step.reader.id), id);
             if ctx.changes.get(&key)?.is_some() {
@@ -89,28 +120,43 @@ pub(crate) fn observe(ctx: &mut Context<'_>, command: &Command) -> Ruled<()> {
             }
         }
         if let Some(channel) = private_channel(&ctx.changes, id)? {
-            record(ctx, &channel, steps, matches!(command, Command::Site(_)))?;
+            if history::is_importing(&ctx.changes, id)? {
+                // An import sets the first members before the messages. A later run adds readers to those.
+                let has_messages = head(&ctx.changes, id)?.last_seq > 0;
+                steps.retain(|step| has_messages && step.is_added);
+            }
+            record(ctx, &channel, steps, is_received)?;
         }
     }
     Ok(())
 }
 
-/// Groups and cases have notices of their own, and an import sets the first members.
+/// Groups and cases have notices of their own.
 fn private_channel(view: &dyn View, id: ChannelId) -> Read<Option<Arc<rows::Channel>>> {
     let row = view.row::<rows::Channel>(Key::Channel(id))?;
     let Some(row) = row.filter(|row| row.kind() == ChannelKind::Private && !row.is_group()) else { return Ok(None) };
-    Ok((view.get(&Key::Case(id))?.is_none() && !history::is_importing(view, id)?).then_some(row))
+    Ok(view.get(&Key::Case(id))?.is_none().then_some(row))
 }
 
 fn record(ctx: &mut Context<'_>, channel: &rows::Channel, steps: Vec<Step>, is_received: bool) -> Ruled<()> {
     let (id, mut lines) = (ChannelId(channel.id), BTreeMap::<u64, ReaderChange>::new());
     let after_seq = head(&ctx.changes, id)?.last_seq;
     let is_first_member = |step: &Step| step.joined_ms == Some(channel.created_ms) && (is_received || after_seq == 0);
-    let has_integration = steps.iter().any(|step| step.reader.kind() != ReaderKind::User);
+    let is_announced = |step: &Step| match step.reader.kind() {
+        ReaderKind::User => false,
+        ReaderKind::Account => step.is_added,
+        ReaderKind::Webhook | ReaderKind::Assistant | ReaderKind::Visitor => true,
+    };
+    let needs_event = steps.iter().any(is_announced);
     for step in steps.into_iter().filter(|step| !is_first_member(step)) {
         let cell = Name { user: step.reader.id, ..Name::new(Kind::Member, id.0) };
         let written = if is_received { sites::evidence::last_write(&ctx.changes, &cell)? } else { None };
-        let (at_ms, actor) = written.unwrap_or((ctx.now_ms, ctx.actor.user));
+        let (at_ms, actor) = match step.reader.kind() {
+            ReaderKind::Account => (ctx.now_ms, ctx.actor.user),
+            // The cell names only who ended the visit.
+            ReaderKind::Visitor => (written.map_or(ctx.now_ms, |(at_ms, _)| at_ms), 0),
+            _ => written.unwrap_or((ctx.now_ms, ctx.actor.user)),
+        };
         if let Some(joined_ms) = step.joined_ms
             && actor != step.reader.id
             && ctx.now_ms.saturating_sub(at_ms) < NEWCOMER_AGE_MS_MAX
@@ -135,7 +181,7 @@ fn record(ctx: &mut Context<'_>, channel: &rows::Channel, steps: Vec<Step>, is_r
         last = Some((number, row));
     }
     // Members get no other event of it.
-    if has_integration { channels::announce(ctx, id) } else { Ok(()) }
+    if needs_event { channels::announce(ctx, id) } else { Ok(()) }
 }
 
 /// A bot has no inbox, and a new account finds all its channels new.

@@ -11,6 +11,10 @@ pub enum ReaderKind {
     Webhook = 1,
     /// An assistant that answers from the channel.
     Assistant = 2,
+    /// A member whose account was enabled or disabled.
+    Account = 3,
+    /// A user who was added and removed at another site before this one learnt of it.
+    Visitor = 4,
 }
 
 /// A reader of a channel.

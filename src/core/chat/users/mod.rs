@@ -199,6 +199,10 @@ pub(super) fn note_chosen_password(ctx: &mut Context<'_>, user: &rows::User) -> 
 /// Whether an admin has chosen a password for an account that still signs in with one. Of the time before version 0.4, only
 /// the creation of the account is known.
 pub fn has_chosen_password(view: &dyn View, id: UserId) -> Result<bool, ViewError> {
+    // An app's key, which an admin issues, signs its users in.
+    if super::apps::owner_of(view, id.0)?.is_some() {
+        return Ok(true);
+    }
     if view.row::<rows::User>(Key::User(id))?.is_none_or(|row| row.password_hash.is_empty()) {
         return Ok(false);
     }
