@@ -127,8 +127,11 @@ fix: linters $(UI_STAMP) ## Apply formatting and lint fixes, and regenerate the 
 
 test: tools ui nextest ## Run the quick tier
 	cd web-ui && npm test && npm run size
-	HOLDFAST_TEST_TIER=quick $(NEXTEST) quick --lib --test rules --test server --test tidy
+	HOLDFAST_TEST_TIER=quick $(NEXTEST) quick --lib --test server --test tidy
 	@ldd $(DEV_BINARY) 2>&1 | grep -q 'statically linked' || { echo "$(DEV_BINARY) is not statically linked: RUSTFLAGS, if set, needs -C target-feature=+crt-static"; exit 1; }
+
+test-thorough: tools ui nextest ## Run the thorough tier: replayed rules, stored data of each release, media and the API contract
+	HOLDFAST_TEST_TIER=quick $(NEXTEST) thorough --test rules --test server
 
 test-one: ui nextest ## Run the Rust tests whose names contain T, or that match the nextest filter E
 	$(if $(T)$(E),,$(error name the tests, as in: make test-one T=api::threads))
@@ -147,10 +150,10 @@ upgrade-test: $(if $(HOLDFAST_OLD_BINARY),upgrade-from-binary,$(UPGRADE_TURNS)) 
 ##@ Test as root (installs Debian packages)
 
 test-full: root test-packages ## Run every tier except the release tier
-	@$(STAGES) --keep-going test check-tiers check-fuzz test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
+	@$(STAGES) --keep-going test test-thorough check-tiers check-fuzz test-sdk test-assistants test-procedures test-integration test-slow test-follower upgrade-test
 
 test-ci: root test-packages ## Run the tests that CI adds to the quick tier
-	@$(STAGES) test-scenarios test-changed test-turn
+	@$(STAGES) test-thorough test-scenarios test-changed test-turn
 
 test-integration: root test-packages ui nextest ## Run the Rust tests of the integration tier
 	$(NEXTEST) integration

@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 # Profiles of .config/nextest.toml.
-TIERS = ["quick", "integration", "slow", "upgrade", "large-files"]
+TIERS = ["quick", "thorough", "integration", "slow", "upgrade", "large-files"]
 
 # The only tests that may have #[ignore]: they measure.
 MANUAL = re.compile(
