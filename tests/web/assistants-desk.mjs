@@ -178,6 +178,8 @@ step("a colleague's case is taken over, passed back, closed from the queue and r
 step("after a reset the next user sees nothing of the case", async () => {
   pageUser = "bob";
   await control("reset");
+  // A frame without a session removes the stored data first.
+  await widgetPage.locator("iframe").waitFor({ state: "detached" });
   assert.deepEqual(await widgetPage.evaluate(() => [frames.length, window.unread]), [0, 0]);
   await control("open");
   await row(widget, GREETING).waitFor();

@@ -68,7 +68,7 @@ export class Machine {
   async serve() {
     // A machine whose power failed has left its address behind.
     rmSync(`${this.folder}/data/run/address`, { force: true });
-    this.run("./holdfast serve");
+    this.run("exec ./holdfast serve");
     await this.listening();
   }
 
