@@ -15,6 +15,7 @@ plan() { t "  - $1" "  - $2"; }
 fail() { t "install.sh: $1" "install.sh：$2" >&2; exit 1; }
 misused() { t "install.sh: $1" "install.sh：$2" >&2; t "See: sh install.sh --help" "用法见：sh install.sh --help" >&2; exit 2; }
 has() { command -v "$1" >/dev/null 2>&1; }
+flush() { sync -f "$1" 2>/dev/null || sync; } # before coreutils 8.24, sync has no options
 
 help() {
   if [ -n "$zh" ]; then
@@ -134,7 +135,7 @@ read_options() {
 # --- Where everything is --------------------------------------------------------------------------------------------------
 
 here=$(cd "$(dirname "$0")" && pwd -P)
-RELEASE_FILES='bin lib install.sh holdfast.service holdfast-update.path holdfast-update.service VERSION update-keys manual licences'
+RELEASE_FILES='bin lib hooks install.sh holdfast.service holdfast-update.path holdfast-update.service VERSION update-keys manual licences'
 
 require() {
   [ -e "$here/$1" ] || fail "$here/$1 is missing: unpack the archive again, and run install.sh in its folder" \
@@ -157,6 +158,8 @@ choose_places() {
 }
 
 sc() { if [ -n "$user_mode" ]; then systemctl --user "$@"; else systemctl "$@"; fi; }
+# Before systemd 220, enable and disable have no --now.
+disable_and_stop() { sc disable --quiet "$1"; sc stop "$1"; }
 has_systemd() {
   has systemctl && [ -d /run/systemd/system ] && { [ -z "$user_mode" ] || systemctl --user show-environment >/dev/null 2>&1; }
 }
@@ -167,9 +170,11 @@ is_running() { # also between two attempts to start
 
 # Runs a program as the server's user. What follows stands for itself: never in a function that is sent to the background.
 as_server=
+has_setpriv() { setpriv --reuid=0 --regid=0 --clear-groups -- true 2>/dev/null; }
 choose_as_server() {
   [ -z "$user_mode" ] || return 0
-  if has setpriv; then as_server="setpriv --reuid=$server_user --regid=$(id -g "$server_user") --clear-groups --"
+  # The setpriv of util-linux 2.23 takes only numbers, and that of BusyBox cannot change the user.
+  if has_setpriv; then as_server="setpriv --reuid=$(id -u "$server_user") --regid=$(id -g "$server_user") --clear-groups --"
   else as_server="runuser -u $server_user --"; fi
 }
 
@@ -218,22 +223,63 @@ check_machine() {
       "这个安装包适用于 $built_for，而本机是 $machine：请使用文件名以 linux-$machine.tar.gz 结尾的安装包"
 }
 
+check_tools() {
+  for tool in awk:gawk sed:sed grep:grep find:findutils diff:diffutils cmp:diffutils; do
+    has "${tool%:*}" || fail "${tool%:*} is missing: install the package ${tool#*:}" "缺少 ${tool%:*}：请安装软件包 ${tool#*:}"
+  done
+  [ -z "$user_mode" ] || return 0
+  has_setpriv || has runuser ||
+    fail "neither setpriv nor runuser can change the user: install the package util-linux" "setpriv 和 runuser 都不可用：请安装软件包 util-linux"
+  has useradd || id "$server_user" >/dev/null 2>&1 ||
+    fail "useradd is missing: install the package passwd or shadow-utils, or create the user $server_user yourself" \
+      "缺少 useradd：请安装软件包 passwd 或 shadow-utils，或自行创建用户 $server_user"
+}
+
+existing_folder() { # the path, or the nearest folder above it that exists
+  dir=$1
+  while [ ! -d "$dir" ]; do dir=$(dirname "$dir"); done
+  echo "$dir"
+}
+
+is_mounted_with() { # is_mounted_with OPTION PATH: sets mount_point
+  mount_point=$(df -P "$(existing_folder "$2")" | awk 'NR == 2 { print $NF }')
+  awk -v point="$mount_point" '$2 == point { options = $4 } END { print "," options "," }' /proc/mounts 2>/dev/null | grep -q ",$1,"
+}
+
+check_mounts() {
+  ! is_mounted_with noexec "$lib" ||
+    fail "$mount_point is mounted with noexec, so the server could not run from $lib. Mount a file system without that option there, or install the deb or rpm package" \
+      "$mount_point 以 noexec 方式挂载，服务器无法从 $lib 运行。请在该位置挂载不带此选项的文件系统，或改用 deb 或 rpm 软件包"
+  for path in "$lib" "${link%/*}" "$data"; do
+    ! is_mounted_with ro "$path" ||
+      fail "$mount_point is mounted read-only, so $path cannot be written: mount -o remount,rw $mount_point" \
+        "$mount_point 以只读方式挂载，无法写入 $path：mount -o remount,rw $mount_point"
+  done
+}
+
 check_files() {
   for file in bin/holdfast $RELEASE_FILES; do require "$file"; done
   version=$(sed -n 's/^version=//p' "$here/VERSION")
   case $version in '' | *[!0-9A-Za-z.+-]* | .*) fail "$here/VERSION is damaged: copy the archive again" "$here/VERSION 已损坏：请重新复制安装包" ;; esac
-  # A stick may be mounted so that nothing on it can be started: then a copy is asked.
+  # This folder may be mounted with noexec: then a copy is asked, where the binary will be installed.
   runs=$(version_of "$here/bin/holdfast")
   if [ -z "$runs" ]; then
-    for dir in "${TMPDIR:-/tmp}" /var/tmp "$HOME"; do
-      probe=$(mktemp -d "$dir/holdfast.XXXXXX" 2>/dev/null) || continue
-      if cp "$here/bin/holdfast" "$probe/" 2>/dev/null && chmod 0755 "$probe/holdfast"; then runs=$(version_of "$probe/holdfast"); fi
-      rm -rf "$probe"
-      [ -z "$runs" ] || break
-    done
+    probe=$(mktemp -d "$(existing_folder "$lib")/.holdfast.XXXXXX")
+    said=$({ install -m 0755 "$here/bin/holdfast" "$probe/" && LC_ALL=C "$probe/holdfast" --version; } 2>&1) || true
+    rm -rf "$probe"
+    runs=$(printf '%s\n' "$said" | sed -n 's/^holdfast \([^ ]*\).*/\1/p')
+    case $said in *"not permitted"* | *"Permission denied"*) refuse_blocked "${said##*: }" ;; esac
   fi
   [ "$runs" = "$version" ] || fail "bin/holdfast is damaged or belongs to another version: copy the archive again" \
     "bin/holdfast 已损坏，或者属于别的版本：请重新复制安装包"
+}
+
+refuse_blocked() { # refuse_blocked ERROR
+  ! fapolicyd_runs ||
+    fail "fapolicyd does not let the binary run ($1). Have root allow it: see \"fapolicyd\" in manual/SYSTEMS.md" \
+      "fapolicyd 不允许运行本程序（$1）。请让 root 放行：见 manual/SYSTEMS.zh-CN.md 的 fapolicyd 一节"
+  fail "this system does not let the binary run ($1). Allow $lib in its security software: see manual/SYSTEMS.md" \
+    "本系统不允许运行本程序（$1）。请在安全软件中放行 $lib：见 manual/SYSTEMS.zh-CN.md"
 }
 
 check_clock() {
@@ -245,11 +291,7 @@ check_clock() {
     "时钟不对：现在显示 $now，早于这个版本的发布日期。请先校准：date -s '年-月-日 时:分'"
 }
 
-free_mib() { # of the disk on which a path is or will be
-  dir=$1
-  while [ ! -d "$dir" ]; do dir=$(dirname "$dir"); done
-  df -Pm "$dir" | awk 'NR == 2 { print $4 }'
-}
+free_mib() { df -Pm "$(existing_folder "$1")" | awk 'NR == 2 { print $4 }'; } # of the disk on which a path is or will be
 
 check_room() { # check_room PATH MIB
   free=$(free_mib "$1")
@@ -258,14 +300,12 @@ check_room() { # check_room PATH MIB
 
 check_port() { # check_port NUMBER
   grep -qi ":$(printf %04X "$1") [0-9A-F]*:0000 0A" /proc/net/tcp /proc/net/tcp6 2>/dev/null || return 0
-  who=$(ss -Hltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/ (\1, \2)/p' | head -n 1)
+  who=$(ss -ltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/ (\1, \2)/p' | head -n 1)
   if [ "$1" = 8444 ]; then
     fail "port 8444, for the pair or cluster, is in use$who: stop that program first" "双机或集群使用的端口 8444 已被占用$who：请先停止那个程序"
   fi
   fail "port $1 is in use$who: stop that program, or choose another port with --port" "端口 $1 已被占用$who：请停止那个程序，或用 --port 换一个端口"
 }
-
-older() { [ "$1" != "$2" ] && [ "$(printf '%s\n%s\n' "$1" "$2" | sort -V | head -n 1)" = "$1" ]; }
 
 check_what_is_there() {
   before=$installed
@@ -285,16 +325,24 @@ check_what_is_there() {
 }
 
 check_all() {
+  check_tools
   check_machine
+  check_versions
+  check_mounts
+  [ -n "$user_mode" ] || check_fapolicyd "$lib/"
   check_signature "$@"
+  check_room "$lib" 150
   check_files
   check_clock
   check_what_is_there
-  check_room "$lib" 150
   has_data || check_room "$data" 1024
   check_copy
   if [ -n "$user_mode" ] && [ "$port" -lt 1024 ]; then
     fail "only root may use port $port: choose one from 1024 on" "端口 $port 只有 root 能用：请选择 1024 以上的端口"
+  fi
+  if [ -n "$systemd" ] && [ "$port" -lt 1024 ] && [ -z "$was_running" ] && ! has_ambient; then
+    fail "port $port needs ambient capabilities (systemd 229 and Linux 4.3, or RHEL 7.4), which this system lacks: choose a port from 1024 on" \
+      "端口 $port 需要 ambient capabilities（systemd 229 和 Linux 4.3，或 RHEL 7.4），本系统不支持：请选择 1024 以上的端口"
   fi
   [ -n "$was_running$was_witness" ] || [ -z "$start" ] || [ "$role" = witness ] || check_port "$port"
   [ "$role" = new ] || [ "$role" = restore ] || check_port 8444
@@ -326,6 +374,9 @@ tell_plan() {
   if [ -z "$systemd" ]; then plan "there is no systemd here: you start the server yourself" "本机没有 systemd：需要您自己启动服务器"
   elif [ -z "$start" ]; then plan "the service holdfast: stopped until you start it" "系统服务 holdfast：保持停止，由您启动"
   else plan "the service holdfast: starts now, and whenever the machine does" "系统服务 holdfast：立即启动，以后开机自动启动"; fi
+  if needs_fapolicyd_rules; then plan "fapolicyd allows the programs in $lib ($FAPOLICYD_RULES), and is restarted" \
+    "让 fapolicyd 放行 $lib 中的程序（$FAPOLICYD_RULES），并重启 fapolicyd"; fi
+  [ -z "$systemd" ] || [ -n "$user_mode" ] || tell_without_ambient
   if [ -n "$before" ] && is_paired && [ -z "$was_witness" ] && [ "$before" != "$version" ]; then
     if is_clustered; then
       say "This machine is a cluster node. Upgrade one node at a time, the leader last, and only while the cluster is protected." \
@@ -364,11 +415,16 @@ finish() {
   exit "$code"
 }
 
-undo_user() { userdel "$server_user"; }
+undo_user() {
+  userdel "$server_user"
+  # userdel also removes a group that was there before.
+  [ -z "$had_group" ] || getent group "$server_user" >/dev/null || groupadd --gid "$had_group" "$server_user"
+}
 make_user() {
   if [ -z "$user_mode" ] && ! id "$server_user" >/dev/null 2>&1; then
+    had_group=$(getent group "$server_user" | cut -d: -f3)
     undo="undo_user $undo"
-    useradd --system --home-dir "$base" --shell /usr/sbin/nologin "$server_user"
+    create_user "$server_user" "$base"
   fi
   choose_as_server
 }
@@ -389,13 +445,24 @@ place_program() {
   # A stick without Linux permissions gives everybody everything, or nothing.
   find "$lib/.new" -type d -exec chmod 0755 {} +
   find "$lib/.new" -type f -exec chmod 0644 {} +
-  chmod 0755 "$lib/.new/bin/holdfast" "$lib/.new/install.sh"
+  chmod 0755 "$lib/.new/bin/holdfast" "$lib/.new/install.sh" "$lib/.new/hooks/virtual-ip"
   [ -n "$user_mode" ] || { chown -R 0:0 "$lib/.new"; chmod 0755 "$lib"; }
   # The same version, built anew: the server that runs keeps its file until it is started again.
   [ ! -d "$lib/$version" ] || mv "$lib/$version" "$lib/.same"
   mv "$lib/.new" "$lib/$version"
   # Whole on the disk before anything points at it: a power cut must not leave an empty program.
-  sync -f "$lib" 2>/dev/null || sync
+  flush "$lib"
+}
+
+needs_fapolicyd_rules() { [ -z "$user_mode" ] && lacks_fapolicyd_rules "$lib/"; }
+allow_program() {
+  if has restorecon; then restorecon -R "$lib" >/dev/null 2>&1 || true; fi # SELinux starts only what is labelled as a program
+  if needs_fapolicyd_rules; then
+    undo="remove_fapolicyd_rules $undo"
+    add_fapolicyd_rules "$lib/"
+  fi
+  # Root may run what the service's user may not. Later steps would fail with a misleading message.
+  said=$(LC_ALL=C $as_server "$program" --version 2>&1) || refuse_blocked "${said##*: }"
 }
 
 stop_server() { # one that has nothing to change goes on as it is
@@ -428,7 +495,7 @@ switch_program() {
   if [ -n "$by_hand" ] && [ -f "$link" ]; then mv "$link" "$lib/.by-hand"; fi
   point "$version"
   link_program "$data"
-  if has restorecon; then restorecon -R "$lib" "$link" >/dev/null 2>&1 || true; fi # SELinux starts only what is labelled as a program
+  if has restorecon; then restorecon -R "$lib" "$link" >/dev/null 2>&1 || true; fi
 }
 
 # --- The service ----------------------------------------------------------------------------------------------------------
@@ -472,11 +539,11 @@ keep_own_settings() {
 }
 
 undo_units() {
-  [ -n "$before" ] || sc disable --now holdfast.service
+  [ -n "$before" ] || disable_and_stop holdfast.service
   [ -n "$was_running" ] || sc stop holdfast.service
   if [ -z "$installed$user_mode" ]; then
-    sc disable --now holdfast-update.path
-    rm -f "$units/holdfast-update.path" "$units/holdfast-update.service"
+    disable_and_stop holdfast-update.path
+    rm -f "$units/holdfast-update.path" "$units/holdfast-update.service" "$NO_AMBIENT"
   fi
   [ -n "$had_kept" ] || rm -f "$extra/10-kept.conf"
   rmdir "$extra" 2>/dev/null
@@ -485,7 +552,8 @@ undo_units() {
   sc reset-failed holdfast.service 2>/dev/null
 }
 write_units() {
-  if [ -z "$changed" ] && { [ -n "$user_mode" ] || cmp -s "$unit" "$here/holdfast.service"; }; then return 0; fi
+  [ -n "$user_mode" ] || adapt_to_kernel
+  if [ -z "$changed" ] && { [ -n "$user_mode" ] || cmp -s "$unit" "$here/holdfast.service"; }; then sc daemon-reload; return 0; fi
   changed=1
   had_kept=
   [ ! -e "$extra/10-kept.conf" ] || had_kept=1
@@ -565,7 +633,7 @@ undo_start() {
   wait_ready || stays_down=1
 }
 start_server() {
-  [ -n "$user_mode" ] || sc enable --quiet --now holdfast-update.path
+  [ -n "$user_mode" ] || { sc enable --quiet holdfast-update.path; sc start holdfast-update.path; }
   [ -n "$start" ] || return 0
   sc enable --quiet holdfast.service
   if [ -z "$was_running" ] || [ -n "$changed" ]; then sc restart holdfast.service; fi
@@ -686,6 +754,7 @@ install_all() {
   make_user
   make_data
   place_program
+  allow_program
   check_config
   place_keys
   begin_copy
@@ -729,11 +798,12 @@ remove_all() {
   [ -z "$dry" ] || { say "Nothing was changed (--dry-run)." "没有做任何更改（--dry-run）。"; exit 0; }
   confirm "Go on?" "继续吗？"
   if [ -n "$systemd" ]; then
-    sc disable --quiet --now holdfast.service 2>/dev/null || true
-    [ -n "$user_mode" ] || sc disable --quiet --now holdfast-update.path 2>/dev/null || true
+    disable_and_stop holdfast.service 2>/dev/null || true
+    [ -n "$user_mode" ] || disable_and_stop holdfast-update.path 2>/dev/null || true
   fi
   rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
     "$extra/30-install.conf" "$extra/zz-install.conf"
+  [ -n "$user_mode" ] || { rm -f "$NO_AMBIENT"; remove_fapolicyd_rules; }
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
   rm -f "$link" "$keys"
@@ -747,7 +817,7 @@ remove_all() {
 
 main() {
   read_options "$@"
-  for part in data role upgrade; do
+  for part in system data role upgrade; do
     require "lib/$part.sh"
     # shellcheck source=/dev/null
     . "$here/lib/$part.sh"

@@ -32,11 +32,10 @@ dir=$work/holdfast-$version
 mkdir -p "$dir/bin" "$dir/manual" "$dir/licences"
 cp "${HOLDFAST_CROSS_BINARY:-$binary}" "$dir/bin/holdfast"
 cp "$source/installer/install.sh" "$source"/installer/systemd/holdfast.service "$source"/installer/systemd/holdfast-update.* "$dir/"
-cp -R "$source/installer/lib" "$dir/"
+cp -R "$source/installer/lib" "$source/installer/hooks" "$dir/"
 printf 'version=%s\nbuild=%s\nreleased=%s\n' "$version" "$build" "$(date -d "@$time" +%Y-%m-%d)" >"$dir/VERSION"
 cat "${HOLDFAST_UPDATE_KEYS:-/dev/null}" >"$dir/update-keys"
-cp "$source"/docs/*.md "$dir/manual/"
-sed 's#](docs/#](#g' "$source/CHANGELOG.md" >"$dir/manual/CHANGELOG.md"
+"$source/packaging/dist/manual.sh" "$dir/manual"
 cp "$source/LICENSE" "$dir/licences/"
 [ -z "${HOLDFAST_LICENCES:-}" ] || cp -R "$HOLDFAST_LICENCES/." "$dir/licences/"
 if [ -n "${HOLDFAST_SYSTEM:-}" ]; then
@@ -48,7 +47,7 @@ fi
 # Modes and times as they should be, not as they happen to lie here.
 find "$dir" -type d -exec chmod 0755 {} +
 find "$dir" -type f -exec chmod 0644 {} +
-chmod 0755 "$dir/bin/holdfast" "$dir/install.sh"
+chmod 0755 "$dir/bin/holdfast" "$dir/install.sh" "$dir/hooks/virtual-ip"
 tar --sort=name --mtime="@$time" --owner=0 --group=0 --numeric-owner --format=gnu -C "$work" -cf "$work/tar" "holdfast-$version"
 level=${HOLDFAST_PACK_LEVEL:-9}
 gzip -n "-$((level > 0 ? level : 1))" <"$work/tar" >"$out.new"

@@ -118,14 +118,14 @@ begin_copy() {
   make_private "$data_copy"
   echo "This copy was interrupted. Do not restore it." >"$data_copy/INCOMPLETE"
   link_files "$data" "$data_copy"
-  sync -f "$data_copy" # now, so that the links are not written while the server is stopped
+  flush "$data_copy" # now, so that the links are not written while the server is stopped
 }
 
 copy_data() {
   copies_data || return 0
   say "Copying the data ($need MiB) ..." "正在复制数据（$need MiB）……"
   for entry in "$data"/*; do is_not_copied "$entry" || cp -a "$entry" "$data_copy/"; done
-  sync -f "$data_copy"
+  flush "$data_copy"
   rm "$data_copy/INCOMPLETE"
   copied=1
 }

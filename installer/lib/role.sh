@@ -104,7 +104,7 @@ place_staged() {
   cleared=1
   # The identity goes first and comes last: after a power cut in between, no server starts on half of the data.
   for name in $placed; do [ "$name" = node.toml ] || mv "$staged/$name" "$data/"; done
-  sync -f "$data" 2>/dev/null || sync
+  flush "$data"
   [ ! -e "$staged/node.toml" ] || mv "$staged/node.toml" "$data/"
   rmdir "$staged"
   port=$(configured_port)

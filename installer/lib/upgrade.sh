@@ -18,6 +18,10 @@ check_signature() { # check_signature ARGUMENTS-OF-INSTALL.SH...
     fail "no update key is installed ($keys), so this release cannot be verified. If you trust its source, add --allow-unsigned: its keys are then installed for later updates" \
       "本机没有安装升级密钥（$keys），无法验证这个版本。如果您信任它的来源，请加上 --allow-unsigned：它附带的密钥会用于验证以后的升级"
   find_archive
+  for tool in tar gzip; do
+    has "$tool" || fail "$tool is missing: install it, or update with \`holdfast update apply\`, which does not need it" \
+      "缺少 $tool：请先安装它，或改用不需要它的 \`holdfast update apply\` 升级"
+  done
   # Only root can change this copy, and programs may be run there.
   checking=$(mktemp -d "$lib/.checking.XXXXXX")
   trap 'rm -rf "$checking"' EXIT

@@ -25,7 +25,7 @@ size=$(du -sk --apparent-size "$root" | cut -f1)
 mkdir "$root/DEBIAN"
 sed -e "s/@VERSION@/$version/" -e "s/@SIZE@/$size/" "$here/control" >"$root/DEBIAN/control"
 for script in preinst postinst prerm postrm; do
-  { printf '#!/bin/sh\nset -e\n'; cat "$here/../dist/scripts.sh" "$here/$script"; } >"$root/DEBIAN/$script"
+  { printf '#!/bin/sh\nset -e\n'; cat "$here/../../installer/lib/system.sh" "$here/../dist/scripts.sh" "$here/$script"; } >"$root/DEBIAN/$script"
   chmod 0755 "$root/DEBIAN/$script"
 done
 (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"

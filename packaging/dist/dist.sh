@@ -4,6 +4,7 @@
 #
 # ONLY         archive: only the x86-64 archive, with or without the Java SDK
 # KEY          private key of `holdfast update keygen`: signs the tarball [default: see packaging/release-key.sh]
+# RPM_KEY      a key in the GnuPG keyring: signs the rpm [default: it stays unsigned]
 # SOURCES      no: without the disc that has the sources of what the ISO takes from Debian
 # UPDATE_KEYS  public keys that may sign later updates, `name base64` a line [default: that of KEY, named "release"]
 #              With UPDATE_KEYS and without KEY the tarball stays unsigned, to be signed on another machine.
@@ -18,6 +19,7 @@ commit=$(git -C "$tree" rev-parse HEAD) || fail "the source archive is made by g
 [ -n "${ONLY:-}" ] || command -v rpmbuild >/dev/null || fail "rpmbuild is missing: apt-get install rpm"
 [ -n "${ONLY:-}" ] || command -v dpkg-deb >/dev/null || fail "dpkg-deb is missing: install the package dpkg"
 [ -z "${KEY:-}" ] || [ -r "$KEY" ] || fail "the key $KEY cannot be read"
+[ -z "${RPM_KEY:-}" ] || gpg --list-secret-keys "$RPM_KEY" >/dev/null || fail "GnuPG has no secret key $RPM_KEY"
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$tree" log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
 [ -z "$(git -C "$tree" status --porcelain)" ] || echo "make dist: there are changes without a commit; the build id does not name them" >&2
@@ -60,6 +62,11 @@ fi
 echo "Packages"
 "$tree/packaging/deb/build.sh" "$binary" "$out/holdfast_${version}_amd64.deb"
 "$tree/packaging/rpm/build.sh" "$binary" "$out/holdfast-$version-1.x86_64.rpm"
+if [ -n "${RPM_KEY:-}" ]; then
+  gpg --armor --export "$RPM_KEY" >"$out/RPM-GPG-KEY-holdfast"
+else
+  echo "The rpm is not signed: name a GnuPG key with RPM_KEY" >&2
+fi
 
 if [ "$(id -u)" = 0 ]; then
   echo "ISO"

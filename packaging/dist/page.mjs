@@ -14,8 +14,8 @@ const OWN = ["README.html", "README.txt", "SHA256SUMS"];
 const PURPOSES = [
   [
     /linux-x86_64\.tar\.gz$/,
-    "For every x86-64 Linux, and for updates: the program, its installer, the service, the manuals. Start here.",
-    "适用于所有 x86-64 Linux，也用于更新：程序、安装脚本、系统服务和手册。推荐从这里开始。",
+    "For x86-64 Linux 3.10 or later, and for updates: the program, its installer, the service, the manuals. Start here.",
+    "适用于 x86-64 Linux 3.10 及更高版本，也用于更新：程序、安装脚本、系统服务和手册。推荐从这里开始。",
   ],
   [
     /linux-aarch64\.tar\.gz$/,
@@ -32,6 +32,11 @@ const PURPOSES = [
     /\.rpm$/,
     "Package for RHEL, openEuler, Kylin and systems like them.",
     "适用于 RHEL、openEuler、麒麟及同类系统的软件包。",
+  ],
+  [
+    /^RPM-GPG-KEY-/,
+    "The public key that the rpm is signed with. Import it first: rpm --import FILE",
+    "用于验证 rpm 签名的公钥。请先导入：rpm --import 文件名",
   ],
   [
     /sources\.iso$/,

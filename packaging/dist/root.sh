@@ -15,7 +15,6 @@ if grep -n /opt/holdfast "$root/usr/lib/systemd/system/holdfast.service" >&2; th
   exit 1
 fi
 install -m 0644 "$source/installer/systemd/holdfast.sysusers" "$root/usr/lib/sysusers.d/holdfast.conf"
-install -m 0644 "$source"/docs/*.md "$doc/"
-sed 's#](docs/#](#g' "$source/CHANGELOG.md" >"$doc/CHANGELOG.md"
+"$source/packaging/dist/manual.sh" "$doc"
 [ -z "${HOLDFAST_LICENCES:-}" ] || cp -R "$HOLDFAST_LICENCES" "$doc/licences"
 find "$root/usr/share" -type f -exec chmod 0644 {} +

@@ -1,10 +1,12 @@
-# What the scripts of .deb and .rpm have in common; build.sh of each writes this into them. POSIX sh.
+# What the scripts of .deb and .rpm have in common; build.sh of each writes this and installer/lib/system.sh into them. POSIX sh.
 # shellcheck shell=sh
 
 # Says a sentence in the language of whoever installs: say "English" "中文".
 say() {
   case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh*) echo "$2" ;; *) echo "$1" ;; esac
 }
+
+fail() { say "$@" >&2; exit 1; }
 
 # An installation from the tarball has the same name, user and data, and its service would win.
 refuse_second_installation() {
@@ -19,8 +21,27 @@ make_user() {
   if command -v systemd-sysusers >/dev/null; then
     systemd-sysusers holdfast.conf
   elif ! getent passwd holdfast >/dev/null; then
-    useradd --system --user-group --home-dir /var/lib/holdfast --shell /usr/sbin/nologin holdfast
+    create_user holdfast /var/lib/holdfast
   fi
+}
+
+# After unpacking, and before the binary first runs as the service's user.
+adapt_to_system() {
+  # systemd before 235 does not create it.
+  [ -e /var/lib/holdfast ] || install -d -m 0700 -o holdfast -g "$(id -g holdfast)" /var/lib/holdfast
+  [ -d /run/systemd/system ] || return 0
+  adapt_to_kernel
+  tell_without_ambient
+  # Where fapolicyd follows the package database, as on RHEL, it trusts the binary already.
+  lacks_fapolicyd_rules /usr/bin/holdfast && ! runuser -u holdfast -- /usr/bin/holdfast --version >/dev/null 2>&1 || return 0
+  check_fapolicyd /usr/bin/holdfast
+  say "Allowing /usr/bin/holdfast in $FAPOLICYD_RULES, and restarting fapolicyd." "正在 $FAPOLICYD_RULES 中放行 /usr/bin/holdfast，并重启 fapolicyd。"
+  add_fapolicyd_rules /usr/bin/holdfast
+}
+
+undo_adapting() {
+  rm -f "$NO_AMBIENT"
+  remove_fapolicyd_rules
 }
 
 # The packaged binary on the service's data. Scripts start in /, where it would prefer a directory named data.
@@ -50,7 +71,7 @@ hold_early() {
   moved=$(moved_data)
   data=${moved:-/var/lib/holdfast/data}
   [ -e "$data/node.toml" ] && [ ! -e "$data/update-hold" ] || return 0
-  runuser -u holdfast -- sh -c 'umask 077 && echo "$1" >"$2" && sync "$2"' - "$1" "$data/update-hold" || true
+  runuser -u holdfast -- sh -c 'umask 077 && echo "$1" >"$2" && { sync "$2" 2>/dev/null || sync; }' - "$1" "$data/update-hold" || true
 }
 
 # Whether the package that replaces this one would not start. Those up to 0.2.0 do not check that themselves.
@@ -92,7 +113,7 @@ say_first_step() {
     echo "  holdfast init --link"
   else
     say "Holdfast is installed but not running. To start it:" "磐信已安装，但没有运行。启动命令："
-    echo "  systemctl enable --now holdfast"
+    echo "  systemctl enable holdfast && systemctl start holdfast"
   fi
 }
 

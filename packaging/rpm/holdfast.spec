@@ -1,4 +1,4 @@
-# Packs the folder that packaging/rpm/build.sh lays out; nothing is compiled here. @SCRIPTS@ is packaging/dist/scripts.sh.
+# Packs the folder that packaging/rpm/build.sh lays out; nothing is compiled here. @SCRIPTS@ is installer/lib/system.sh and packaging/dist/scripts.sh.
 # Macros of systemd are written out, as the machine that packs need not have them.
 Name: holdfast
 Version: %{holdfast_version}
@@ -30,15 +30,17 @@ cp -a %{holdfast_root}/. %{buildroot}/
 
 %pre
 @SCRIPTS@
+check_versions
 refuse_second_installation
 if [ "$1" -gt 1 ]; then
   holdfast --version | cut -d' ' -f2 >/run/holdfast-package-before
   hold_early "$(cat /run/holdfast-package-before)"
 fi
-getent passwd holdfast >/dev/null || useradd --system --user-group --home-dir /var/lib/holdfast --shell /sbin/nologin holdfast
+getent passwd holdfast >/dev/null || create_user holdfast /var/lib/holdfast
 
 %post
 @SCRIPTS@
+adapt_to_system
 if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)" "systemctl restart holdfast"; then
   # rpm goes on after a failure, and the old package restarts the service when it is removed.
   keep_running
@@ -46,13 +48,14 @@ if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)" "sy
 fi
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload || :
-if [ "$1" -eq 1 ]; then systemctl enable --quiet --now holdfast.service || :; say_first_step; fi
+if [ "$1" -eq 1 ]; then systemctl enable --quiet holdfast.service && systemctl start holdfast.service; say_first_step; fi
 
 %preun
-if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl disable --quiet --now holdfast.service || :; fi
+if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl disable --quiet holdfast.service; systemctl stop holdfast.service || :; fi
 
 %postun
 @SCRIPTS@
+if [ "$1" -eq 0 ]; then undo_adapting; fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
   if [ "$1" -ge 1 ] && ! successor_refuses_configuration; then systemctl try-restart holdfast.service || :; fi

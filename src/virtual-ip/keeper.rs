@@ -16,7 +16,8 @@ pub enum Problem {
     /// The process lacks a capability.
     #[error(
         "the service may not change addresses: run `systemctl edit holdfast`, add the lines `[Service]` and \
-         `AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW`, and restart it"
+         `AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW`, and restart it (this needs systemd 229 and Linux 4.3, or \
+         RHEL 7.4)"
     )]
     NotPermitted,
     /// No interface is in the address's network.
