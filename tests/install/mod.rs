@@ -122,7 +122,9 @@ fn the_same_program_gives_the_same_archive_in_any_folder() {
     let listed = String::from_utf8(listed.stdout).unwrap();
     for file in [
         "bin/holdfast",
+        "hooks/virtual-ip",
         "manual/CHANGELOG.md",
+        "manual/images/console.png",
         "install.sh",
         "holdfast.service",
         "holdfast-update.path",

@@ -56,6 +56,49 @@ fn each_refusal_names_the_cause_and_changes_nothing() {
     assert!(told.contains(":9443/setup#hfs_"), "{told}");
 }
 
+/// Runs the installer with a wrapper in front of one tool.
+fn with_wrapper(tool: &str, script: &str, arguments: &str) -> String {
+    format!(
+        "dir=$(mktemp -d) && cat >$dir/{tool} <<'END' && chmod +x $dir/{tool}
+#!/bin/sh
+{script}
+exec /usr/bin/{tool} \"$@\"
+END
+PATH=$dir:/usr/bin:/bin sh {FOLDER}/install.sh --yes {arguments}"
+    )
+}
+
+#[test]
+fn an_old_or_hardened_system_is_named_as_the_cause() {
+    let machine = machine("bookworm");
+    let before = machine.ok(STATE);
+    let refused = |tool, script, says| machine.refused(1, &with_wrapper(tool, script, "--port 443"), says);
+    refused("uname", "[ $1 != -r ] || exec echo 2.6.32-754.el6", "needs Linux 3.10 or later");
+    refused("systemctl", "[ $1 != --version ] || exec echo systemd 208", "needs systemd 219 or later");
+    refused("systemctl", "[ \"$3\" != AmbientCapabilities ] || exit", "needs ambient capabilities");
+    let old_kernel = "case $* in *CapAmb*) exit 1 ;; esac";
+    refused("grep", old_kernel, "needs ambient capabilities");
+
+    let install = format!("sh {FOLDER}/install.sh --yes");
+    let after = |change: &str, says| machine.refused(1, &format!("unshare -m sh -c '{change} && {install}'"), says);
+    after("mount --bind -o noexec /opt /opt", "/opt is mounted with noexec");
+    after("mount --bind -o ro /usr /usr", "/usr is mounted read-only");
+    after("mount -t tmpfs none /usr/sbin", "useradd is missing");
+    machine.ok("mkdir /etc/fapolicyd && touch /etc/fapolicyd/fapolicyd.rules && systemd-run -u fapolicyd sleep 600");
+    machine.refused(1, &install, "allow perm=any all : dir=/opt/holdfast/");
+    machine.ok("systemctl stop fapolicyd && groupadd --system holdfast");
+    let blocked = "case $* in *--version) echo 'setpriv: Operation not permitted' >&2; exit 1 ;; esac";
+    refused("setpriv", blocked, "does not let the binary run (Operation not permitted)");
+    assert_eq!(machine.ok(STATE), before, "a refusal has changed something");
+
+    machine.ok(&format!("getent group holdfast && mount --bind -o noexec {FOLDER} {FOLDER}"));
+    let told = machine.ok(&with_wrapper("grep", old_kernel, ""));
+    assert!(told.contains("the virtual IP address are not available"), "{told}");
+    assert_eq!(machine.ok("systemctl show -p AmbientCapabilities holdfast"), "AmbientCapabilities=\n");
+    let upgrade = format!("mv /usr/bin/tar /usr/bin/tar.away && {install} --upgrade /mnt/stick/holdfast.tar.gz");
+    machine.refused(1, &upgrade, "tar is missing");
+}
+
 #[test]
 fn somebody_without_root_or_without_systemd() {
     let machine = machine("bookworm");

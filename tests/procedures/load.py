@@ -43,7 +43,7 @@ class Load:
         link = node.data / "setup-link.txt"
         until("the server has started", lambda: require(node.serves() and link.exists(), "no setup link"))
         body = {"username": OWNER, "display_name": OWNER, "password": PASSWORD, "organisation": "Lantern Works"}
-        body.update(token=re.findall(r"hfs_\w+", link.read_text())[0], locale="en", time_zone="UTC")
+        body.update(token=re.findall(r"hfs_\w+", node.read_text(link.name))[0], locale="en", time_zone="UTC")
         self.tokens[OWNER] = node.request("POST", "setup", body=body).json()["token"]
         self.accept_invitation(node, READER).json()
         filler = node.request("POST", "channels", self.token, {"kind": "private", "name": "filler"})

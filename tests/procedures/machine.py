@@ -182,6 +182,9 @@ class Machine:
     def serves(self) -> bool:
         return self.running and self.request("GET", "/readyz").ok
 
+    def read_text(self, name: str) -> str:
+        return (self.data / name).read_text()
+
     def blobs(self) -> dict[int, Path]:
         """The stored files by size, which is different for each file of the load."""
         found = {}

@@ -18,7 +18,8 @@ DATA = "/var/lib/holdfast/data"
 STICK = "/mnt/stick"
 SHARED = "/mnt/shared"
 COMMAND_SECONDS = 900
-ENVIRONMENT = ["HOME=/root", "LANG=C.UTF-8", "PATH=/usr/local/bin:/usr/sbin:/usr/bin", f"HOLDFAST_DATA={DATA}"]
+PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+ENVIRONMENT = ["HOME=/root", "LANG=C.UTF-8", f"PATH={PATH}", f"HOLDFAST_DATA={DATA}"]
 
 
 @dataclass
@@ -30,7 +31,7 @@ class Folders:
 
 
 class Container(Machine):
-    def __init__(self, index: int, folders: Folders) -> None:
+    def __init__(self, index: int, folders: Folders, options: tuple[str, ...] = ()) -> None:
         super().__init__(index, "holdfast", folders.logs, pass_through=True)
         self.idle = IdleSocket()
         self.headers: dict[str, object] = {}
@@ -39,7 +40,7 @@ class Container(Machine):
         command += ["--volatile=overlay", "--register=no", "--keep-unit", "--console=pipe", "--resolv-conf=off"]
         command += [f"--machine={folders.shared.name.replace('_', '0')}-{self.name}", f"--hostname={self.name}"]
         command += [f"--network-namespace-path=/proc/{self.link.holder.pid}/ns/net", f"--directory={folders.root}"]
-        command += [f"--bind-ro={folders.stick}:{STICK}", f"--bind={folders.shared}:{SHARED}"]
+        command += [f"--bind-ro={folders.stick}:{STICK}", f"--bind={folders.shared}:{SHARED}", *options]
         with self.log.open("ab") as log:
             self.server = subprocess.Popen(command, stdout=log, stderr=log)
         until(f"{self} has booted", self.require_booted)
@@ -59,6 +60,10 @@ class Container(Machine):
 
     def path(self, inside: str) -> Path:
         return Path(f"/proc/{self.leader}/root{inside}")
+
+    def read_text(self, name: str) -> str:
+        """From within, because fapolicyd refuses processes that it cannot see."""
+        return self.shell(f"cat {DATA}/{name}")
 
     def require_booted(self) -> None:
         if not self.server or not self.running:
@@ -84,7 +89,7 @@ class Container(Machine):
         return result.stdout
 
     def service_process(self) -> str:
-        return self.execute("systemctl show --value --property MainPID holdfast").stdout.strip()
+        return self.execute("systemctl show --property MainPID holdfast").stdout.strip().partition("=")[2]
 
     def journal(self) -> str:
         return self.execute("journalctl --no-pager --output cat").stdout

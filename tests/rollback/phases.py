@@ -125,24 +125,18 @@ def save_journal(machine: Container) -> None:
             fail(f"{machine} logged: {line}")
 
 
-def main() -> int:
-    name, seed, old, new, *paths = sys.argv[1:]
-    folders = Folders(*map(Path, paths))
+def enter_namespaces(folders: Folders) -> None:
     os.umask(0o022)
     folders.shared.chmod(0o755)
     # A container that is killed leaves files there. The mount ends with this namespace.
     subprocess.run(["mount", "-t", "tmpfs", "-o", "X-mount.mkdir", "tmpfs", "/run/systemd/nspawn"], check=True)
     start_router()
-    shape = SHAPES[name](old, new, folders, int(seed))
+
+
+def run_and_report(shape: Single, action: Callable[[], None]) -> int:
+    """Returns the exit code."""
     try:
-        shape.set_up()
-        gated = shape.machines if len(shape.nodes) > 1 else []
-        for machine in gated:
-            install_gate(machine)
-        Trial(shape, int(seed)).run()
-        for machine in gated:
-            if machine.journal().count(GATE_PASSED) < VERSION_CHANGES:
-                fail(f"{machine} restarted without waiting for a send")
+        action()
     except (Failure, NotYet) as error:
         fail(str(error))
     finally:
@@ -151,6 +145,25 @@ def main() -> int:
         for failure in failures:
             say(f"FAILURE {failure}")
     return 1 if failures else 0
+
+
+def run_trial(shape: Single, seed: int) -> None:
+    shape.set_up()
+    gated = shape.machines if len(shape.nodes) > 1 else []
+    for machine in gated:
+        install_gate(machine)
+    Trial(shape, seed).run()
+    for machine in gated:
+        if machine.journal().count(GATE_PASSED) < VERSION_CHANGES:
+            fail(f"{machine} restarted without waiting for a send")
+
+
+def main() -> int:
+    name, seed, old, new, *paths = sys.argv[1:]
+    folders = Folders(*map(Path, paths))
+    enter_namespaces(folders)
+    shape = SHAPES[name](old, new, folders, int(seed))
+    return run_and_report(shape, partial(run_trial, shape, int(seed)))
 
 
 if __name__ == "__main__":

@@ -6,9 +6,13 @@ import os
 import shutil
 import subprocess
 import tempfile
+from contextlib import contextmanager
 from pathlib import Path
+from typing import Iterable, Iterator
 
 SOURCE = Path(__file__).resolve().parents[2]
+# The folder for a released binary that is packed with the current installer.
+REPACKED = "repacked"
 RELEASE_TIME = "1797552000"
 
 
@@ -30,12 +34,32 @@ def create_key(binary: str, stick: Path) -> None:
     (stick / "update-keys").write_text(lines[0] + "\n")
 
 
-def pack(binary: str, commit: str | None, stick: Path) -> None:
-    """Writes the signed archive and the Debian package to `stick`. Without a commit, it uses the working tree."""
+@contextmanager
+def rpm_key(stick: Path) -> Iterator[dict[str, str]]:
+    """A throwaway GnuPG key, and the environment that signs with it."""
+    with tempfile.TemporaryDirectory(prefix="gnupg-") as home:
+        gpg = ["gpg", "--homedir", home, "--batch", "--quiet"]
+        try:
+            output(*gpg, "--passphrase", "", "--quick-generate-key", "throwaway", "rsa3072", "sign", "never")
+            output(*gpg, "--armor", "--output", stick / "RPM-GPG-KEY", "--export")
+            yield {"GNUPGHOME": home, "RPM_KEY": "throwaway"}
+        finally:
+            output("gpgconf", "--homedir", home, "--kill", "all")
+
+
+def pack(
+    binary: str, commit: str | None, stick: Path, packages: Iterable[str] = ("deb",), folder: str = "", **more: str
+) -> None:
+    """Writes the signed archive and `packages` to `folder` in `stick`. Without a commit, it uses the working tree."""
+    (stick / folder).mkdir(exist_ok=True)
     version = read_version(binary)
     with tempfile.TemporaryDirectory(prefix="rollback-pack-") as name:
         work = Path(name)
-        source, stripped, archive = work if commit else SOURCE, work / "holdfast", stick / archive_name(version)
+        source, stripped, archive = (
+            work if commit else SOURCE,
+            work / "holdfast",
+            stick / folder / archive_name(version),
+        )
         if commit:
             output("git", "-C", SOURCE, "archive", "--output", work / "source.tar", commit)
             output("tar", "-C", work, "-xf", work / "source.tar")
@@ -48,7 +72,10 @@ def pack(binary: str, commit: str | None, stick: Path) -> None:
             "SOURCE_DATE_EPOCH": RELEASE_TIME,
             "HOLDFAST_PACK_LEVEL": "0",
             "HOLDFAST_UPDATE_KEYS": str(stick / "update-keys"),
+            **more,
         }
         output(source / "packaging/tarball.sh", stripped, archive, **environment)
         output(stripped, "update", "sign", archive, "--key", stick / "release.key")
-        output(source / "packaging/deb/build.sh", stripped, stick / f"holdfast-{version}.deb", **environment)
+        for kind in packages:
+            package = archive.with_name(f"holdfast-{version}.{kind}")
+            output(source / f"packaging/{kind}/build.sh", stripped, package, **environment)

@@ -20,6 +20,8 @@ ALARMS |= {"files_missing", "backup_damaged", "backup_failing", "site_refused", 
 
 
 class Single:
+    container_options: tuple[str, ...] = ()
+
     def __init__(self, old: str, new: str, folders: Folders, seed: int) -> None:
         self.old, self.new, self.folders = old, new, folders
         self.archive = f"{STICK}/{archive_name(new)}"
@@ -28,7 +30,7 @@ class Single:
         self.traffic = Traffic(seed, [])
 
     def add_machine(self, options: str = "") -> Container:
-        self.machines.append(Container(len(self.machines) + 1, self.folders))
+        self.machines.append(Container(len(self.machines) + 1, self.folders, self.container_options))
         self.install(self.machines[-1], options)
         return self.machines[-1]
 
