@@ -10,6 +10,7 @@ TARGET_DIR := $(or $(CARGO_TARGET_DIR),target)
 TARGET_PATH := "$(abspath $(TARGET_DIR))"
 BINARY := $(TARGET_DIR)/$(TRIPLE)/release/holdfast
 DEV_BINARY := $(TARGET_DIR)/$(TRIPLE)/debug/holdfast
+SHIPPED_BINARY := $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast
 ARM_BINARY := $(TARGET_DIR)/arm/shipped/aarch64-unknown-linux-gnu/release/holdfast
 ISO := $(TARGET_DIR)/appliance/holdfast.iso
 UI_STAMP := web-ui/node_modules/.holdfast-installed
@@ -187,26 +188,39 @@ test-packages: root ## Install all that make test-full needs
 
 ##@ Release
 
-release-check: root java micromamba ## Run the release tier: make verify and the next nine commands (takes hours)
-	@$(STAGES) --keep-going verify test-release test-rollback test-large-files test-appliance test-arm test-old-browsers test-models dist-twice advisories
+# The commands below test or pack the binary that is shipped, or the one that HOLDFAST names.
+RELEASE_BINARY := $(or $(HOLDFAST),$(SHIPPED_BINARY))
+BUILD_RELEASE := $(if $(HOLDFAST),,build-shipped)
+RELEASE_STAGES := verify dist test-release test-rollback test-systems test-large-files test-appliance test-arm test-old-browsers test-models dist-twice
+# A stage that passed with other values of these runs again.
+RELEASE_SETTINGS := RELEASED SEED PARTS ARM SOURCES KEY UPDATE_KEYS RPM_KEY HOLDFAST_ARM HOLDFAST_OLD_BINARY OLD_FIREFOX
 
-test-release: build ## Run the upgrade tests with the release binary
-	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
+# Advisories change without a commit, so they are checked in every run.
+release-check: root committed java micromamba $(BUILD_RELEASE) ## Run the release tier; a second run skips the stages that this commit has passed (takes hours)
+	@HOLDFAST="$(abspath $(RELEASE_BINARY))" $(STAGES) --keep-going $(RELEASE_STAGES:%=once-%) advisories
 
-test-rollback: root install-roots $(if $(HOLDFAST),,build) $(RELEASED:%=$(TARGET_DIR)/released/holdfast-%) ## Upgrade and roll back each release under systemd; SEED=n chooses other operations
-	HOLDFAST_INSTALL_ROOTS=$(TARGET_PATH)/install-roots tests/rollback/run.py "$(or $(HOLDFAST),$(BINARY))" \
+test-release: $(BUILD_RELEASE) ## Run the upgrade tests with the release binary
+	HOLDFAST_PROGRAM="$(abspath $(RELEASE_BINARY))" $(MAKE) --no-print-directory upgrade-test test-one T=upgrade::open::
+
+test-rollback: root install-roots $(BUILD_RELEASE) $(RELEASED:%=$(TARGET_DIR)/released/holdfast-%) ## Upgrade and roll back each release under systemd; SEED=n chooses other operations
+	HOLDFAST_INSTALL_ROOTS=$(TARGET_PATH)/install-roots tests/rollback/run.py "$(RELEASE_BINARY)" \
 	  $(foreach commit,$(RELEASED),$(commit)=$(TARGET_DIR)/released/holdfast-$(commit)) --seed $(or $(SEED),1) --logs $(TARGET_PATH)/rollback
 
-test-large-files: build nextest bench-servers ## Send a 1 GiB file between sites over each carrier, and print time and memory
-	HOLDFAST_PROGRAM="$(abspath $(BINARY))" $(NEXTEST) large-files --test server --no-capture
+NEWEST_RELEASE := $(lastword $(RELEASED))
+test-systems: root system-roots $(BUILD_RELEASE) $(TARGET_DIR)/released/holdfast-$(NEWEST_RELEASE) ## Install, pair, upgrade and roll back the archive, deb and rpm on current, hardened and imitated old systems
+	tests/rollback/run.py "$(RELEASE_BINARY)" $(NEWEST_RELEASE)=$(TARGET_DIR)/released/holdfast-$(NEWEST_RELEASE) \
+	  --systems $(TARGET_PATH)/system-roots --logs $(TARGET_PATH)/systems
+
+test-large-files: $(BUILD_RELEASE) ui nextest bench-servers ## Send a 1 GiB file between sites over each carrier, and print time and memory
+	HOLDFAST_PROGRAM="$(abspath $(RELEASE_BINARY))" $(NEXTEST) large-files --test server --no-capture
 
 # A throwaway key: tests write nothing to the home directory.
 test-appliance: export HOLDFAST_KEY_DIR := $(abspath $(TARGET_DIR))/appliance/test-key
 test-appliance: appliance-tools iso ## Test the ISO in virtual machines: BIOS, UEFI, Secure Boot, updates, pairing, menus, restore
 	HOLDFAST_CHRONYD=$(TARGET_PATH)/appliance/chronyd python3 installer/iso/test/appliance.py $(ISO) $(PARTS)
 
-test-arm: qemu-user $(if $(HOLDFAST),,build) $(if $(HOLDFAST_ARM),,build-arm) ## Test the aarch64 binary under qemu-user
-	python3 tests/arm/preview.py $(or $(HOLDFAST),$(BINARY)) $(or $(HOLDFAST_ARM),$(ARM_BINARY))
+test-arm: qemu-user $(BUILD_RELEASE) $(if $(HOLDFAST_ARM),,build-arm) ## Test the aarch64 binary under qemu-user
+	python3 tests/arm/preview.py $(RELEASE_BINARY) $(or $(HOLDFAST_ARM),$(ARM_BINARY))
 
 test-old-browsers: ui nextest chromium other-browsers old-browsers $(if $(OLD_FIREFOX),,firefox-91) ## Run the smoke test in Chromium 87, Firefox 91 and WebKitGTK (needs micromamba)
 	for browser in HOLDFAST_BROWSER=qt5 HOLDFAST_FIREFOX=$(or $(OLD_FIREFOX),$(FIREFOX_91)) HOLDFAST_BROWSER=webkit; do \
@@ -215,28 +229,29 @@ test-old-browsers: ui nextest chromium other-browsers old-browsers $(if $(OLD_FI
 test-models: model-servers $(if $(HOLDFAST),$(UI_STAMP),dev) ## Test assistants against llama.cpp and Ollama, and measure retrieval (needs micromamba)
 	HOLDFAST_MODELS=$(TARGET_PATH)/models $(NODE_TEST) --test-concurrency=1 tests/assistants/models/*.test.mjs
 
-dist-twice: ui ## Check that the release build is reproducible
-	packaging/dist/twice.sh
+dist-twice: ui $(BUILD_RELEASE) ## Check that a build in another folder gives the same release binary
+	packaging/dist/twice.sh --against "$(RELEASE_BINARY)"
 
 advisories: $(if $(ADVISORY_DB),cargo-audit) ## Check the Rust dependencies against the RustSec database in the folder ADVISORY_DB (needs micromamba)
 	@PATH=$(TARGET_PATH)/cargo-audit/bin:"$$PATH" packaging/advisories.sh "$(ADVISORY_DB)"
 
 # KEY=FILE signs it; the default key is in ~/.config/holdfast, and is created if it is missing.
 # As root it makes the ISO, too, and SOURCES=no leaves out the disc with that one's sources (1 GB from Debian).
-# ARM=no leaves out the aarch64 tarball.
+# ARM=no leaves out the aarch64 tarball. RPM_KEY=NAME signs the rpm with that GnuPG key.
 WITH_ARM := $(filter-out no,$(or $(ARM),yes))
 dist: java packers $(if $(WITH_ARM),arm-compiler) ## Build the release in target/dist: tarballs, packages, ISO, SDKs, sources, SBOM, licences
-	@$(MAKE) --no-print-directory ui $(if $(WITH_ARM),build-arm)
-	packaging/dist/build.sh
-	packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/dist $(if $(WITH_ARM),$(ARM_BINARY))
+	@$(MAKE) --no-print-directory ui $(BUILD_RELEASE) $(if $(WITH_ARM),$(if $(HOLDFAST_ARM),,build-arm))
+	packaging/dist/dist.sh "$(RELEASE_BINARY)" $(TARGET_DIR)/dist $(if $(WITH_ARM),"$(or $(HOLDFAST_ARM),$(ARM_BINARY))")
 
-archive: ui ## Build only the signed x86-64 archive, in target/archive; needs no root
-	packaging/dist/build.sh
-	ONLY=archive packaging/dist/dist.sh $(TARGET_DIR)/shipped/$(TRIPLE)/release/holdfast $(TARGET_DIR)/archive
+archive: $(UI_STAMP) $(BUILD_RELEASE) ## Build only the signed x86-64 archive, in target/archive; needs no root
+	ONLY=archive packaging/dist/dist.sh "$(RELEASE_BINARY)" $(TARGET_DIR)/archive
 
-iso: $(if $(HOLDFAST),,build) ## Build the appliance installer, target/appliance/holdfast.iso
+iso: $(BUILD_RELEASE) ## Build the appliance installer, target/appliance/holdfast.iso
 	@mkdir -p $(dir $(ISO))
-	installer/iso/build.sh $(or $(HOLDFAST),$(BINARY)) $(ISO)
+	installer/iso/build.sh $(RELEASE_BINARY) $(ISO)
+
+build-shipped: ui ## Build the reproducible release binary that make dist ships
+	packaging/dist/build.sh
 
 build-arm: ui arm-compiler ## Cross-compile the static aarch64 binary, a preview
 	packaging/dist/build-arm.sh
@@ -299,6 +314,12 @@ build-tools:
 
 root:
 	@[ "$$(id -u)" = 0 ] || { echo "this needs root: it mounts disks, makes network namespaces and installs packages"; exit 1; }
+
+committed:
+	@changes=$$(git status --porcelain); [ -z "$$changes" ] || { echo "passed stages are recorded by commit: commit or remove these changes first"; echo "$$changes"; exit 1; }
+
+once-%: committed
+	@packaging/once.sh $(TARGET_PATH)/release-check "$(RELEASE_BINARY)" $* $(foreach name,$(RELEASE_SETTINGS),"$(name)=$($(name))")
 
 micromamba:
 	@command -v micromamba >/dev/null || { echo "micromamba is missing: install it, then try again"; exit 1; }
