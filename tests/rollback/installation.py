@@ -97,10 +97,10 @@ class Archive(Installation):
     removal = "sh /opt/holdfast/current/install.sh --uninstall --yes"
 
     def install_old(self, machine: Container, invitation: str) -> None:
-        machine.shell(f"tar -C /home -xzf {self.old_folder}/{archive_name(self.old)}")
+        machine.shell(f"tar -C ~ -xzf {self.old_folder}/{archive_name(self.old)}")
         # As after Debian's plain `su`.
         path = "PATH=/usr/local/bin:/usr/bin:/bin" if self.system.preparation else ""
-        machine.shell(f"{path} sh /home/holdfast-{self.old}/install.sh --yes {invitation and '--join'} {invitation}")
+        machine.shell(f"{path} sh ~/holdfast-{self.old}/install.sh --yes {invitation and '--join'} {invitation}")
 
     def upgrade_again(self) -> None:
         self.replace_all(f"sh /opt/holdfast/current/install.sh --yes --upgrade {self.archive}", self.new)
