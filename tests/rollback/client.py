@@ -134,6 +134,12 @@ class Team:
         )
         return User(self, session["token"], session["user"]["id"], name)
 
+    def add_owner(self) -> User:
+        """For approval requests: 0.3.0 allows each admin only 20 in three days."""
+        user = self.add_user()
+        self.owner.patch(f"users/{user.id}", role="owner")
+        return user
+
     def add_channel(self, kind: str = "") -> str:
         kind, members = kind or self.random.choice(["public", "private"]), [self.ann.id, self.bob.id]
         return str(self.owner.post("channels", kind=kind, name=self.name("topic"), member_ids=members)["channel"]["id"])

@@ -112,12 +112,13 @@ class Deb(Single):
     def roll_back(self) -> None:
         node, install = self.nodes[0], f"dpkg -i {STICK}/holdfast-{self.old}.deb"
         process = node.service_process()
-        said = node.shell(f"{ADD_SETTING}; {install} 2>&1; {REMOVE_SETTING}")
+        # From 0.3.0 on, the package also fails, and stays unconfigured.
+        said = node.shell(f"{ADD_SETTING}; {install} 2>&1 || true; {REMOVE_SETTING}")
         if "keeps running" not in said or node.service_process() != process:
             raise Failure(f"a rollback to a version that refuses the configuration stopped the server: {said}")
-        self.replace_all("until systemctl restart holdfast; do sleep 1; done", self.old)
+        self.replace_all("dpkg --configure --pending; until systemctl restart holdfast; do sleep 1; done", self.old)
         # An upgrade that is interrupted before its package is configured keeps the rollback too.
-        unpack = f"rm {DATA}/update-hold; dpkg --unpack {STICK}/holdfast-{self.new}.deb; systemctl restart holdfast"
+        unpack = f"rm -f {DATA}/update-hold; dpkg --unpack {STICK}/holdfast-{self.new}.deb; systemctl restart holdfast"
         self.replace_all(unpack, self.new)
         if node.get("admin/update")["accepted"]:
             raise Failure("an unpacked package runs without a hold")

@@ -36,10 +36,13 @@ EXEMPT = {
     ],
     "needs a failure first": [
         "* promotion",
+        "* admin/backups/replacement",
+        "* admin/backups/targets/*/losses",
         "* admin/conflicts/*",
         "* admin/policies/*",
         "* admin/restore/checklist/*",
         "* admin/restore/merge*",
+        "* admin/retention/acknowledgement",
     ],
     "races with the job that it cancels": [
         "DELETE admin/backups/jobs/*",

@@ -33,6 +33,13 @@ def relays(team: Team) -> Steps:
         yield
 
 
+def session_tickets(team: Team) -> Steps:
+    for allowed in (False, True):
+        team.owner.put("admin/session-tickets", allowed=allowed)
+    yield
+    team.owner.delete("admin/session-tickets")
+
+
 def backup_settings(team: Team) -> Steps:
     name = team.name("spare")
     path, place = f"admin/backups/targets/{name}", {"kind": "directory", "path": f"{SHARED}/spare"}
@@ -97,4 +104,4 @@ def exports(team: Team) -> Steps:
     user.delete(f"admin/approvals/{second}")
 
 
-FEATURES = [exports, settings, relays, backup_settings, backups, maintenance, scrub]
+FEATURES = [exports, settings, relays, session_tickets, backup_settings, backups, maintenance, scrub]

@@ -77,6 +77,14 @@ def switches(team: Team) -> Steps:
         yield
 
 
+def adding(team: Team) -> Steps:
+    path = f"channels/{team.add_channel('private')}"
+    for only_managers_add in (True, False):
+        team.owner.put(f"{path}/adding", only_managers_add=only_managers_add)
+        yield
+    team.ann.delete(f"{path}/added-notification")
+
+
 def keyword_replies(team: Team) -> Steps:
     path = f"channels/{team.lobby}/keyword-replies"
     for _ in range(2):
@@ -108,3 +116,4 @@ def calls(team: Team) -> Steps:
 
 
 FEATURES = [calls, archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]
+FEATURES += [adding]

@@ -17,26 +17,27 @@ def retention(team: Team) -> Steps:
 
 
 def holds(team: Team) -> Steps:
-    admin = team.owner
+    admin = team.add_owner()
     hold = admin.post("admin/holds", name=team.name("case"), user_ids=[team.add_user().id])["id"]
     yield
-    admin.post(f"admin/holds/{hold}/extension", user_ids=[admin.id])
+    admin.post(f"admin/holds/{hold}/extension", user_ids=[team.add_user().id])
     request = admin.post(f"admin/holds/{hold}/release", reason=team.text())["id"]
     admin.delete(f"admin/approvals/{request}")
 
 
 def discovery(team: Team) -> Steps:
     scope = {"words": [SEARCH_WORD], "user_ids": [], "channel_ids": [team.lobby], "from_ms": 1, "until_ms": 2}
-    request = team.owner.post("admin/discovery", recipient=AGE_RECIPIENT, reason=team.text(), **scope)["id"]
+    admin = team.add_owner()
+    request = admin.post("admin/discovery", recipient=AGE_RECIPIENT, reason=team.text(), **scope)["id"]
     yield
-    team.owner.delete(f"admin/approvals/{request}")
+    admin.delete(f"admin/approvals/{request}")
 
 
 def erasure(team: Team) -> Steps:
-    user = team.add_user()
-    request = team.owner.post("admin/erasures", user_id=user.id, delete_messages=team.flag(), reason=team.text())["id"]
+    admin, user = team.add_owner(), team.add_user()
+    request = admin.post("admin/erasures", user_id=user.id, delete_messages=team.flag(), reason=team.text())["id"]
     yield
-    team.owner.delete(f"admin/approvals/{request}")
+    admin.delete(f"admin/approvals/{request}")
 
 
 FEATURES = [retention, holds, discovery, erasure]
