@@ -112,6 +112,7 @@ class Team:
         self.receiver = receiver  # the host and port that answer webhooks
         self.anonymous, founder = User(self), User(self, founder_token)
         self.owner = founder
+        self.requesters: dict[str, User] = {}
         self.owner, self.ann, self.bob = self.add_user(), self.add_user(), self.add_user()
         founder.patch(f"users/{self.owner.id}", role="owner")
         self.owner.patch("settings/addresses", allowed=[receiver])
@@ -134,11 +135,13 @@ class Team:
         )
         return User(self, session["token"], session["user"]["id"], name)
 
-    def add_owner(self) -> User:
-        """For approval requests: 0.3.0 allows each admin only 20 in three days."""
-        user = self.add_user()
-        self.owner.patch(f"users/{user.id}", role="owner")
-        return user
+    def requester(self, subject: str) -> User:
+        """An owner for one subject of approval requests, because 0.3.0 allows each admin only 20 in three days."""
+        if subject not in self.requesters:
+            user = self.add_user()
+            self.owner.patch(f"users/{user.id}", role="owner")
+            self.requesters[subject] = user
+        return self.requesters[subject]
 
     def add_channel(self, kind: str = "") -> str:
         kind, members = kind or self.random.choice(["public", "private"]), [self.ann.id, self.bob.id]

@@ -80,7 +80,8 @@ def switches(team: Team) -> Steps:
 def adding(team: Team) -> Steps:
     path = f"channels/{team.add_channel('private')}"
     for only_managers_add in (True, False):
-        team.owner.put(f"{path}/adding", only_managers_add=only_managers_add)
+        if team.phase.kind != "partly accepted":  # it waits for every site
+            team.owner.put(f"{path}/adding", only_managers_add=only_managers_add)
         yield
     team.ann.delete(f"{path}/added-notification")
 

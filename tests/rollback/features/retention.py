@@ -17,7 +17,7 @@ def retention(team: Team) -> Steps:
 
 
 def holds(team: Team) -> Steps:
-    admin = team.add_owner()
+    admin = team.requester("hold")
     hold = admin.post("admin/holds", name=team.name("case"), user_ids=[team.add_user().id])["id"]
     yield
     admin.post(f"admin/holds/{hold}/extension", user_ids=[team.add_user().id])
@@ -27,14 +27,14 @@ def holds(team: Team) -> Steps:
 
 def discovery(team: Team) -> Steps:
     scope = {"words": [SEARCH_WORD], "user_ids": [], "channel_ids": [team.lobby], "from_ms": 1, "until_ms": 2}
-    admin = team.add_owner()
+    admin = team.requester("discovery")
     request = admin.post("admin/discovery", recipient=AGE_RECIPIENT, reason=team.text(), **scope)["id"]
     yield
     admin.delete(f"admin/approvals/{request}")
 
 
 def erasure(team: Team) -> Steps:
-    admin, user = team.add_owner(), team.add_user()
+    admin, user = team.requester("erasure"), team.add_user()
     request = admin.post("admin/erasures", user_id=user.id, delete_messages=team.flag(), reason=team.text())["id"]
     yield
     admin.delete(f"admin/approvals/{request}")
