@@ -77,6 +77,15 @@ def switches(team: Team) -> Steps:
         yield
 
 
+def adding(team: Team) -> Steps:
+    path = f"channels/{team.add_channel('private')}"
+    for only_managers_add in (True, False):
+        if team.phase.kind != "partly accepted":  # it waits for every site
+            team.owner.put(f"{path}/adding", only_managers_add=only_managers_add)
+        yield
+    team.ann.delete(f"{path}/added-notification")
+
+
 def keyword_replies(team: Team) -> Steps:
     path = f"channels/{team.lobby}/keyword-replies"
     for _ in range(2):
@@ -108,3 +117,4 @@ def calls(team: Team) -> Steps:
 
 
 FEATURES = [calls, archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]
+FEATURES += [adding]
