@@ -243,6 +243,7 @@ step("a shared computer stores nothing, keeps the session over a reload, and sha
   await until("the sessionStorage on the disk", () => diskText("Default/Session Storage").includes("holdfast.shared"));
   const [disk, pad] = [diskText(""), await page.evaluate(() => window.name.slice(20, 80))];
   assert.deepEqual([pad.length, disk.includes(pad), disk.includes(token)], [60, false, false]);
+  assert.ok(!diskText("Default/Sessions").includes(WORD));
 });
 
 step("a tab of a shared computer that returns from elsewhere ends its session", async () => {

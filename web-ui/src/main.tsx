@@ -9,6 +9,7 @@ import { isEmbedded } from "./embed/mode";
 import { Gate } from "./gate";
 import { needTexts, startI18n } from "./i18n";
 import { keepAppCached } from "./offline/register";
+import { keepFieldsOffDisk } from "./session/fields";
 import { finishEndedSessions } from "./session/start";
 import { ErrorBoundary } from "./ui/failure";
 import { followNewVersion } from "./ui/new-version";
@@ -39,6 +40,7 @@ if (root) {
   keepAppCached();
   followNewVersion();
   Promise.all([polyfills(), startI18n(), isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
+    keepFieldsOffDisk();
     finishEndedSessions();
     await embed?.ready();
     createRoot(root).render(

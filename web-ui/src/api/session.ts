@@ -9,6 +9,9 @@ const KEY = "holdfast.token";
 /** Tells the other tabs that the user signed out. It holds the end of the token, which names the session. */
 export const SIGNED_OUT_KEY = "holdfast.signed-out";
 
+/** A page from the back/forward cache is shown before the other one is left. */
+const HANDOVER_WAIT_MS = 2_000;
+
 export type EndReason = "expired" | "signed_out" | null;
 
 export interface Ending {
@@ -115,9 +118,16 @@ window.addEventListener("pagehide", () => {
 window.addEventListener("pageshow", ({ persisted }) => {
   if (!persisted) return;
   if (!isShared) return followStorage();
-  // The next page of this tab may have signed out, and then has handed nothing back.
-  const returned = takeHandover();
-  if (returned?.token !== token || !isRecent(returned.leftMs, Date.now())) setToken(null, "signed_out");
+  const [shownMs, { style }] = [Date.now(), document.documentElement];
+  style.visibility = "hidden";
+  const check = () => {
+    const returned = takeHandover();
+    if (returned === null && Date.now() - shownMs < HANDOVER_WAIT_MS) return void setTimeout(check, 50);
+    // The next page of this tab may have signed out, and then has handed nothing back.
+    if (returned?.token !== token || !isRecent(returned.leftMs, shownMs)) setToken(null, "signed_out");
+    style.visibility = "";
+  };
+  check();
 });
 
 /** The server's code, and the window's event, for a session that may do nothing until a second factor is set up. */

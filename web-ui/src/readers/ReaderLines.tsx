@@ -28,6 +28,7 @@ function Line({ change }: { change: ReaderChange }) {
   const [isWhole, setWhole] = useState(false);
   const nameOf = ({ kind, id, name }: Reader): string => {
     if (kind === "webhook" || kind === "assistant") return t(`readers.${kind}`, { name });
+    if (kind === "account") return name;
     const known = names(id);
     if (users[id]?.role === "bot") return t("readers.bot", { name: known });
     return id in users ? known : name;
@@ -46,7 +47,7 @@ function Line({ change }: { change: ReaderChange }) {
         .map(nameOf)
         .join(t("nav.and"));
       const names = more > 0 && at === wordings.length - 1 ? t("readers.more", { list, more }) : list;
-      if (wording === "visitor") return t("readers.visitor", { names });
+      if (wording === "visitor") return t("readers.visitor", { names, time: shortDate(change.at_ms) });
       if (wording === "account") return t(`readers.${what}_account`, { names });
       return t(actor ? `readers.${what}_by` : `readers.${what}`, { actor: actorName, names });
     });
