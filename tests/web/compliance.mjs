@@ -39,7 +39,7 @@ after(async () => {
 
 const run = (file, args, input) => execFileSync(file, args, { cwd: folder, env: { PATH: process.env.PATH }, input, encoding: "utf8", stdio: "pipe" });
 const button = (where, name) => where.getByRole("button", { name, exact: true });
-const sees = (where, text) => where.getByText(text).first().waitFor();
+const sees = (where, text) => where.getByText(text).filter({ visible: true }).first().waitFor();
 const post = (channelId, body, more) => ask(people.sam.token, "POST", `/channels/${channelId}/messages`, { client_id: randomUUID(), body, ...more });
 const tab = ({ page, t }, name) => page.getByRole("tab", { name: t.compliance.tab[name] }).click();
 

@@ -60,9 +60,10 @@ test("the benchmark makes the requests of a page's start", async () => {
 	await page.goto(`${URL_BASE}/c/${channel.id}`);
 	await page.getByText("Good morning").first().waitFor();
 	const expected = START.trim().split("\n");
-	// The members are counted again only because they have just joined.
-	const usual = () =>
-		new Set(requests.filter((one) => one !== "GET /channels/{channel}"));
+	// The members are counted again only because they have just joined. Only a private channel has reader changes.
+	const isUsual = (one) =>
+		!/^GET \/channels\/\{channel\}(\/reader-changes)?$/.test(one);
+	const usual = () => new Set(requests.filter(isUsual));
 	await until("all parts have loaded", () => usual().size >= expected.length);
 	await page.waitForLoadState("networkidle");
 	assert.deepEqual(

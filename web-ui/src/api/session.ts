@@ -123,8 +123,14 @@ window.addEventListener("pageshow", ({ persisted }) => {
   const check = () => {
     const returned = takeHandover();
     if (returned === null && Date.now() - shownMs < HANDOVER_WAIT_MS) return void setTimeout(check, 50);
+    const isHandedBack = returned !== null && isRecent(returned.leftMs, shownMs);
+    if (isHandedBack && returned.token !== token) {
+      // Someone else has signed in since. A new page gets their session.
+      token = returned.token;
+      return window.location.reload();
+    }
     // The next page of this tab may have signed out, and then has handed nothing back.
-    if (returned?.token !== token || !isRecent(returned.leftMs, shownMs)) setToken(null, "signed_out");
+    if (!isHandedBack) setToken(null, "signed_out");
     style.visibility = "";
   };
   check();
