@@ -18,10 +18,13 @@ fn readers(node: &Node) -> BTreeMap<ChannelId, BTreeMap<u64, (i32, i32)>> {
     let mut found = BTreeMap::<_, BTreeMap<_, (i32, i32)>>::new();
     for (key, value) in node.view.iter() {
         match (key, value) {
-            (Key::Channel(id), Value::Channel(row)) if row.kind() == ChannelKind::Private && !row.is_group() => {
-                if node.view.get(&Key::Case(*id)).unwrap().is_none() && !is_importing(&node.view, *id).unwrap() {
-                    found.insert(*id, BTreeMap::new());
-                }
+            (Key::Channel(id), Value::Channel(row))
+                if row.kind() == ChannelKind::Private
+                    && !row.is_group()
+                    && node.view.get(&Key::Case(*id)).unwrap().is_none()
+                    && !is_importing(&node.view, *id).unwrap() =>
+            {
+                found.insert(*id, BTreeMap::new());
             }
             (Key::Member(id, user), _) => drop(found.get_mut(id).map(|users| users.insert(user.0, (1, 0)))),
             (Key::ReaderChange(id, _), Value::ReaderChange(line)) => {
