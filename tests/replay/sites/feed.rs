@@ -1,11 +1,16 @@
 //! The change feed under random commands, local and from another site.
 
+use std::collections::BTreeSet;
+
+use holdfast::core::chat::readers::row::{Reader, ReaderKind};
 use holdfast::core::command::{Actor, Command};
 use holdfast::core::event::{Audience, Event};
 use holdfast::core::feed::read::{self, Gap};
 use holdfast::core::feed::row::{Action, Cursor};
 use holdfast::core::feed::{self, samples};
 use holdfast::core::keys::Key;
+use holdfast::core::machine::Applied;
+use holdfast::core::rows::Value;
 
 use super::traps::three;
 use super::world::{EVERYTHING, by, message};
@@ -15,6 +20,24 @@ fn is_shared(event: &&Event) -> bool {
     is_of_many
         && !matches!(event, Event::ModerationChanged { .. } | Event::CaseUpdated { .. } | Event::PressUpdated { .. })
         || matches!(event, Event::ChannelCreated { .. })
+}
+
+/// Without the last events, which only make pages fetch a line about readers. The feed leaves those out.
+fn changes(Applied { writes, mut events, .. }: Applied) -> Vec<Event> {
+    let mut announced = BTreeSet::new();
+    for write in &writes {
+        let (Key::ReaderChange(id, _), Some(Value::ReaderChange(new))) = (write.key, &write.after) else { continue };
+        let old = if let Some(Value::ReaderChange(old)) = &write.before { old.clone() } else { Default::default() };
+        let added = new.added.listed[old.added.listed.len()..].iter().map(Reader::kind);
+        let removed = new.removed.listed[old.removed.listed.len()..].iter().map(Reader::kind);
+        if added.chain(removed.filter(|kind| *kind != ReaderKind::Account)).any(|kind| kind != ReaderKind::User) {
+            announced.insert(id);
+        }
+    }
+    while matches!(events.last(), Some(Event::ChannelUpdated { channel }) if announced.remove(&channel.id)) {
+        events.pop();
+    }
+    events
 }
 
 #[test]
@@ -35,12 +58,12 @@ fn the_feed_has_each_event_as_it_happened_until_it_expires() {
                 let is_call = matches!(envelope.command, Some(Command::VoiceCall(_)));
                 let is_change = |event: &Event| !(is_call && matches!(event, Event::SettingsUpdated { .. }));
                 let applied = sites[step % 2].run(envelope.actor.unwrap(), envelope.command.unwrap());
-                events.extend(applied.events.into_iter().filter(|event| step % 2 == 0 && is_change(event)));
+                events.extend(changes(applied).into_iter().filter(|event| step % 2 == 0 && is_change(event)));
             }
             if step % 20 == 0 {
                 let (out, back) = (sites[0].pack(1, EVERYTHING), sites[1].pack(0, EVERYTHING));
                 sites[1].receive(0, &out);
-                events.extend(sites[0].receive(1, &back).into_iter().flat_map(|applied| applied.events));
+                events.extend(sites[0].receive(1, &back).into_iter().flat_map(changes));
             }
         }
         let (site, mut cursor) = (&mut sites[0], start);
