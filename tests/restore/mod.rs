@@ -168,7 +168,12 @@ async fn a_restore_that_is_killed_leaves_nothing_half_valid() {
 
 /// Asks for texts and waits for the end of the job.
 async fn put_back(api: &Api, body: Value) -> Value {
-    api.post("/admin/restore/messages", body).await.expect(202);
+    // A node adopts a new level just after the settings show it.
+    let start = async || {
+        let answer = api.post("/admin/restore/messages", body.clone()).await;
+        (answer.status != 409 || answer.json()["code"] != "upgrade_pending").then_some(answer)
+    };
+    until("the job starts", start).await.expect(202);
     until("the job ends", async || {
         let job = api.get("/admin/restore/messages").await.expect(200);
         (job["state"] != "running").then_some(job)
