@@ -64,8 +64,10 @@ async fn a_tail_is_merged_at_its_proven_fork_or_quarantined_with_an_alarm() {
     pair.nodes[1].stop().await;
     std::fs::remove_file(pair.nodes[1].data().join("log/.lineage")).unwrap();
     pair.nodes[1].restart().await;
-    join_again(&mut pair).await;
-    let alarm = old.finding("records_unmerged").await.unwrap();
+    join_with(&pair.nodes[0], &invite(&pair.nodes[1], false).await).await;
+    pair.nodes[0].start_again().await;
+    pair.until_status(0, "in sync", |status| status["summary"].as_str().unwrap().contains("unmerged records")).await;
+    let alarm = until("the alarm", async || old.finding("records_unmerged").await).await;
     let kept = std::path::Path::new(alarm["names"][0].as_str().unwrap());
     assert!(alarm["level"] == "critical" && begins(kept).is_some() && kept.join("state").is_dir(), "{alarm}");
     until("the active node shows it too", async || owner.finding("records_unmerged").await).await;

@@ -12,7 +12,7 @@ use crate::support::server::{free_port_range, program};
 
 #[test]
 fn the_benchmark_measures_every_figure() {
-    measures(&[], 13);
+    measures(&[], 14);
 }
 
 #[test]

@@ -504,6 +504,8 @@ async fn the_standby_of_a_pair_that_was_rolled_back_goes_on_making_backups() {
     until("it is filled", is_protected).await;
     for (put_back, count) in [(false, 40), (true, 1)] {
         standby.stop().await;
+        // After a write of its own, only this node can be active at the next start.
+        office.say("alone").await;
         office.server.stop().await;
         for (data, image) in [(active.as_path(), &office.place.path().join("image")), (standby.data(), &image)] {
             if put_back { copy(image, data) } else { copy(data, image) }
