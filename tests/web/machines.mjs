@@ -61,14 +61,16 @@ export class Machine {
   run(line) {
     const out = openSync(`${this.folder}/said.txt`, "a");
     if (!logs.has(this)) logs.set(this, openSync(`${this.folder}/said.txt`, "r"));
-    this.child = spawn("sh", ["-c", line], { cwd: this.folder, env, detached: true, stdio: ["ignore", out, out] });
+    // Otherwise the shell can end before the server has released its lock.
+    const command = line === "./holdfast serve" ? `exec ${line}` : line;
+    this.child = spawn("sh", ["-c", command], { cwd: this.folder, env, detached: true, stdio: ["ignore", out, out] });
     running.add(this.child);
   }
 
   async serve() {
     // A machine whose power failed has left its address behind.
     rmSync(`${this.folder}/data/run/address`, { force: true });
-    this.run("exec ./holdfast serve");
+    this.run("./holdfast serve");
     await this.listening();
   }
 
