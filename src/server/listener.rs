@@ -214,7 +214,7 @@ impl Listener {
     {
         let router = self.router.clone();
         let (local, tunnelled) = (self.local, self.tunnelled);
-        let peer = canonical(address);
+        let peer = address.to_canonical();
         let proxied = tunnelled.is_none() && self.trusted_proxies.contains(peer);
         let proxies = self.trusted_proxies.clone();
         let (take_over, mut taken_over) = tokio::sync::mpsc::channel(1);
@@ -293,14 +293,6 @@ pub(super) fn bind_socket(path: &Path) -> Result<UnixListener, ServiceError> {
         .map_err(|e| ServiceError(format!("cannot make the admin socket {}: {e}", path.display())))?;
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600)).map_err(failed)?;
     Ok(listener)
-}
-
-/// An IPv4 client of an IPv6 socket under its own address.
-fn canonical(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V6(v6) => v6.to_ipv4_mapped().map_or(address, IpAddr::V4),
-        IpAddr::V4(_) => address,
-    }
 }
 
 /// After a failed accept: out of file descriptors passes, so the loop goes on, but not in a spin.

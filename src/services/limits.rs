@@ -76,9 +76,11 @@ pub const SYSLOG_MESSAGE_BYTES_MAX: usize = 8_000;
 pub const SYSLOG_CONNECTION_RECORDS_MAX: usize = 256_000;
 /// How long connecting to the syslog server, or one write, may take.
 pub const SYSLOG_SECONDS_MAX: u64 = 20;
-/// How long a connection with audit records is held open. HAProxy gives up a silent receiver after four attempts, usually of 5 s each.
-pub const SYSLOG_HOLD_SECONDS: u64 = 25;
-/// The same for a test message or a chain hash. HAProxy gives up a receiver that refuses connections after 3 s.
+/// How long a connection with audit records is held open. Linux gives up connecting after 127 s, nginx after 60 s, and HAProxy after four attempts.
+pub const SYSLOG_HOLD_SECONDS: u64 = 135;
+/// The age from which the status no longer counts a connection's records as waiting, if the receiver is responsive.
+pub const SYSLOG_PROVISIONAL_SECONDS: u64 = 25;
+/// How long a connection is held open for a test message or a chain hash. HAProxy gives up a receiver that refuses connections after 3 s.
 pub const SYSLOG_SHORT_HOLD_SECONDS: u64 = 5;
 /// The longest silence on a connection that is held open, so that no idle timeout closes it.
 pub const SYSLOG_IDLE_SECONDS_MAX: u64 = 8;

@@ -187,3 +187,26 @@ async fn a_relay_without_its_receiver_loses_no_record() {
     assert_eq!(test(&direct).await["code"], "syslog_interrupted", "plain text at a TLS port");
     server.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relay_that_gives_up_late_and_aborts_on_our_close_loses_no_record() {
+    let ((mut server, admin), mut rsyslog) = (Server::start_set_up(Options::plain()).await, Rsyslog::new(false));
+    let port = free_port();
+    // It retries once a second.
+    let relay = format!(
+        "listen syslog\n  bind 127.0.0.1:{port}\n  option abortonclose\n  timeout client 60s\n  retries 33\n  server receiver 127.0.0.1:{}",
+        rsyslog.port
+    );
+    let _haproxy = Proxy::haproxy(&relay, port).await;
+    let settings = json!({"on": true, "host": "127.0.0.1", "port": port, "unencrypted": true});
+    admin.api.send(Call::new("PUT", "/api/v1/admin/syslog").json(&settings).if_match(1)).await.expect(200);
+    let status = until("the failure", async || {
+        Some(admin.api.get("/admin/syslog").await.expect(200)).filter(|status| !status["error"].is_null())
+    })
+    .await;
+    assert_eq!(status["delivered_index"], 0);
+    assert_ne!(status["waiting"], 0);
+    rsyslog.start().await;
+    until("the record arrives", async || rsyslog.received().into_iter().find(|(id, _)| id == "syslog.update")).await;
+    server.stop().await;
+}

@@ -64,6 +64,12 @@ impl Connection {
         Ok(Self { stream, socket, is_unencrypted, opened: Instant::now() })
     }
 
+    /// Whether the server accepts a second, empty connection, and closes it after us. One that has stopped reading does not.
+    pub(super) async fn is_responsive(settings: &Syslog) -> bool {
+        let probe = async { Self::open(settings).await?.close().await };
+        matches!(timeout(Duration::from_secs(limits::SYSLOG_CLOSE_SECONDS_MAX), probe).await, Ok(Ok(())))
+    }
+
     pub(super) fn age(&self) -> Duration {
         self.opened.elapsed()
     }
@@ -99,6 +105,10 @@ impl Connection {
     pub(super) async fn confirm(mut self, age: Duration) -> Result<(), SyslogError> {
         // A relay needs a moment to pass on that its receiver has refused the last message.
         self.hold(age.saturating_sub(self.age()).max(Duration::from_secs(1))).await?;
+        self.close().await
+    }
+
+    async fn close(mut self) -> Result<(), SyslogError> {
         let closing = async {
             self.stream.shutdown().await.map_err(interrupted)?;
             self.until_closed().await

@@ -1,7 +1,7 @@
 //! Sends the audit log to a syslog server, at least once and in order. The active node does it, and the chat never waits for it.
 //!
 //! Records are written as they arise, and count as delivered once their connection is confirmed. That position is stored in the log, where the
-//! next active node finds it.
+//! next active node finds it. Confirming takes minutes, so the status also has a provisional position, which a failure withdraws.
 
 mod connection;
 mod message;
@@ -30,6 +30,8 @@ use message::Header;
 /// How often the audit log is looked at.
 const TICK: Duration = Duration::from_secs(1);
 const HOLD: Duration = Duration::from_secs(limits::SYSLOG_HOLD_SECONDS);
+const PROVISIONAL_AGE: Duration = Duration::from_secs(limits::SYSLOG_PROVISIONAL_SECONDS);
+const PROBE_PAUSE: Duration = Duration::from_secs(10);
 const SHORT_HOLD: Duration = Duration::from_secs(limits::SYSLOG_SHORT_HOLD_SECONDS);
 
 /// Why the syslog server does not take messages.
@@ -49,6 +51,8 @@ pub struct Sender {
     error: Mutex<Option<SyslogError>>,
     /// On a follower of a cluster: what the leader has reported.
     leader_error: Mutex<Option<SyslogError>>,
+    /// The version of the settings, and the last record that the open connection has probably delivered.
+    provisional: Mutex<(u64, u64)>,
 }
 
 /// How far this node has come under one version of the settings.
@@ -57,7 +61,7 @@ struct Progress {
     version: u64,
     index: u64,
     chain_sent: Option<Instant>,
-    /// The records that the last connection has delivered. The next may carry eight times as many, so a slow receiver still advances.
+    /// The records that the last connection has delivered.
     count: usize,
 }
 
@@ -85,6 +89,12 @@ impl Sender {
         *self.leader_error.lock() = error;
     }
 
+    /// The last record that has probably arrived under a version of the settings, and is not confirmed yet; 0: none.
+    pub fn provisional_index(&self, version: u64) -> u64 {
+        let (known, index) = *self.provisional.lock();
+        if known == version { index } else { 0 }
+    }
+
     /// Sends while this node is active, until it is dropped. A state that cannot be read stops the node by itself.
     pub async fn keep(&self, node: &Node) {
         let (mut progress, mut pause) = (Progress::default(), TICK);
@@ -110,9 +120,12 @@ impl Sender {
         }
         // Also while connecting or closing, so that the former server gets nothing more.
         let sent = tokio::select! {
-            sent = send(node, &settings, progress) => sent,
+            sent = self.send(node, &settings, progress) => sent,
             abort = until_superseded(node, settings.version) => Err(abort),
         };
+        if sent.is_err() {
+            *self.provisional.lock() = (0, 0);
+        }
         match sent {
             Ok(next) => *progress = next,
             Err(Abort::Superseded) => return Ok(Duration::ZERO),
@@ -130,6 +143,47 @@ impl Sender {
             drop(node.propose(&Envelope { actor: Some(Actor::system()), command: Some(command) }).await);
         }
         Ok(Duration::ZERO)
+    }
+
+    /// Writes records as they arise while the connection is held open, and confirms it. Returns the progress after them.
+    async fn send(&self, node: &Node, settings: &Syslog, before: &Progress) -> Result<Progress, Abort> {
+        let mut count_max = next_count_max(before.count);
+        let mut connection = Connection::open(settings).await.map_err(Abort::Failed)?;
+        let (mut progress, mut written) = (Progress { count: 0, ..*before }, Instant::now());
+        let (mut probed_index, mut probe_age) = (before.index, PROVISIONAL_AGE);
+        // The last seconds are left to a receiver that is behind.
+        let is_open =
+            |connection: &Connection, count| connection.age() < if count == 0 { SHORT_HOLD } else { HOLD - TICK * 3 };
+        while is_open(&connection, progress.count) {
+            // Read first: the hash then covers no record that is yet to be written.
+            let (applied, limit) = (node.applied_index(), limits::SYSLOG_BATCH_RECORDS.min(count_max - progress.count));
+            let (mut messages, last) = records(node, progress.index, limit).map_err(Abort::State)?;
+            if !is_current(node, settings.version).map_err(Abort::State)? {
+                return Err(Abort::Superseded);
+            }
+            let (count, is_idle) = (messages.len(), written.elapsed().as_secs() >= limits::SYSLOG_IDLE_SECONDS_MAX);
+            (progress.index, progress.count) = (last.unwrap_or(progress.index), progress.count + count);
+            if is_idle || count < limit && is_chain_due(progress.chain_sent) {
+                messages.extend(chain_message(node, if count < limit { applied } else { progress.index }));
+                progress.chain_sent = Some(Instant::now());
+            }
+            if !messages.is_empty() {
+                connection.write(&messages).await.map_err(Abort::Failed)?;
+                written = Instant::now();
+            }
+            let pause = if count == limits::SYSLOG_BATCH_RECORDS { Duration::from_millis(1) } else { TICK };
+            connection.hold(pause).await.map_err(Abort::Failed)?;
+            if progress.index > probed_index && connection.age() >= probe_age {
+                if Connection::is_responsive(settings).await {
+                    connection.hold(Duration::ZERO).await.map_err(Abort::Failed)?;
+                    (*self.provisional.lock(), *self.error.lock()) = ((settings.version, progress.index), None);
+                    (probed_index, count_max) = (progress.index, count_max.max(next_count_max(progress.count)));
+                }
+                probe_age = connection.age() + PROBE_PAUSE;
+            }
+        }
+        connection.confirm(if progress.count == 0 { SHORT_HOLD } else { HOLD }).await.map_err(Abort::Failed)?;
+        Ok(progress)
     }
 
     fn report(&self, mut error: SyslogError) {
@@ -161,40 +215,13 @@ async fn until_superseded(node: &Node, version: u64) -> Abort {
     }
 }
 
-fn is_chain_due(sent: Option<Instant>) -> bool {
-    sent.is_none_or(|at| at.elapsed().as_secs() >= limits::SYSLOG_CHAIN_SECONDS)
+/// Eight times as many records as have arrived, so that a slow receiver still advances.
+fn next_count_max(count: usize) -> usize {
+    (count * 8).clamp(limits::SYSLOG_BATCH_RECORDS, limits::SYSLOG_CONNECTION_RECORDS_MAX)
 }
 
-/// Writes records as they arise while the connection is held open, and confirms it. Returns the progress after them.
-async fn send(node: &Node, settings: &Syslog, before: &Progress) -> Result<Progress, Abort> {
-    let count_max = (before.count * 8).clamp(limits::SYSLOG_BATCH_RECORDS, limits::SYSLOG_CONNECTION_RECORDS_MAX);
-    let mut connection = Connection::open(settings).await.map_err(Abort::Failed)?;
-    let (mut progress, mut written) = (Progress { count: 0, ..*before }, Instant::now());
-    // The last seconds are left to a receiver that is behind.
-    let is_open =
-        |connection: &Connection, count| connection.age() < if count == 0 { SHORT_HOLD } else { HOLD - TICK * 3 };
-    while is_open(&connection, progress.count) {
-        // Read first: the hash then covers no record that is yet to be written.
-        let (applied, limit) = (node.applied_index(), limits::SYSLOG_BATCH_RECORDS.min(count_max - progress.count));
-        let (mut messages, last) = records(node, progress.index, limit).map_err(Abort::State)?;
-        if !is_current(node, settings.version).map_err(Abort::State)? {
-            return Err(Abort::Superseded);
-        }
-        let (count, is_idle) = (messages.len(), written.elapsed().as_secs() >= limits::SYSLOG_IDLE_SECONDS_MAX);
-        (progress.index, progress.count) = (last.unwrap_or(progress.index), progress.count + count);
-        if is_idle || count < limit && is_chain_due(progress.chain_sent) {
-            messages.extend(chain_message(node, if count < limit { applied } else { progress.index }));
-            progress.chain_sent = Some(Instant::now());
-        }
-        if !messages.is_empty() {
-            connection.write(&messages).await.map_err(Abort::Failed)?;
-            written = Instant::now();
-        }
-        let pause = if count == limits::SYSLOG_BATCH_RECORDS { Duration::from_millis(1) } else { TICK };
-        connection.hold(pause).await.map_err(Abort::Failed)?;
-    }
-    connection.confirm(if progress.count == 0 { SHORT_HOLD } else { HOLD }).await.map_err(Abort::Failed)?;
-    Ok(progress)
+fn is_chain_due(sent: Option<Instant>) -> bool {
+    sent.is_none_or(|at| at.elapsed().as_secs() >= limits::SYSLOG_CHAIN_SECONDS)
 }
 
 /// The chain hash after a log index. If the log no longer has that record, the newest is used.

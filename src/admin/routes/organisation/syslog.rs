@@ -31,9 +31,9 @@ pub(crate) struct SyslogStatus {
     unencrypted: bool,
     /// The CA certificates that its certificate is verified with; empty: those of the machine.
     ca_pem: String,
-    /// The index of the last audit record that was delivered; 0: none.
+    /// The index of the last audit record whose delivery is confirmed; 0: none.
     delivered_index: u64,
-    /// Records whose delivery is not yet confirmed, counted up to 1,000.
+    /// Records that are not yet sent, or whose connection is younger than 25 seconds, counted up to 1,000.
     waiting: u64,
     /// Why the last attempt failed; null: it did not.
     error: Option<SyslogError>,
@@ -43,8 +43,9 @@ fn status(app: &AdminState) -> Result<axum::Json<SyslogStatus>, ApiError> {
     let state = app.node.projection();
     let (settings, delivered_index) = (audit_log::syslog(state)?, audit_log::delivered(state)?);
     let rows::Syslog { version, on, port, .. } = *settings;
+    let sent_index = delivered_index.max(app.syslog.provisional_index(version));
     let waiting = if on {
-        state.scan(Key::Audit(delivered_index + 1)..=Key::Audit(u64::MAX), Direction::Up, 1_000)?.len() as u64
+        state.scan(Key::Audit(sent_index + 1)..=Key::Audit(u64::MAX), Direction::Up, 1_000)?.len() as u64
     } else {
         0
     };
