@@ -12,7 +12,7 @@ import { storedText } from "./stored.mjs";
 
 const WORD = "tangerine";
 const PROFILE = `${process.env.HOLDFAST_SCRATCH}/profile`;
-const en = texts("en", "chat", "files");
+const en = texts("en", "chat", "files", "polls");
 const base = await startPlainServer();
 const context = await chromium.launchPersistentContext(PROFILE, {
   executablePath: process.env.HOLDFAST_CHROMIUM ?? "/usr/bin/chromium",
@@ -205,6 +205,25 @@ step("when the device is signed out, the page holds what is unsent for the same 
   await signOut();
   await button(en.logout.confirm).click();
   await isForgotten(token);
+});
+
+step("a half-written poll counts as a draft, and returns", async () => {
+  await page.goto(`${base}/c/${channel}`);
+  await signIn();
+  const question = page.getByLabel(en.polls.question);
+  await button(en.chat.new_poll).click();
+  await question.fill(`a ${WORD} poll`);
+  await call(marc.token, "DELETE", `/me/sessions/${(await ask(token, "GET", "/me")).session.id}`);
+  await isForgotten(token);
+  await page.getByText(count("drafts"), { exact: true }).waitFor();
+  await signIn();
+  await button(en.chat.new_poll).click();
+  assert.equal(await question.inputValue(), `a ${WORD} poll`);
+  await page.keyboard.press("Escape");
+  await button(en.chat.discard_unsaved).click();
+  await question.waitFor({ state: "detached" });
+  await signOut();
+  await isSignedOut();
 });
 
 step("after a new password, another user gets nothing", async () => {

@@ -1,14 +1,26 @@
 // The form for a new poll or sign-up list. The result goes through the outbox like any message.
 import { Button, Checkbox, SegmentedControl, Textarea, TextInput } from "@mantine/core";
-import { type FormEvent, useState } from "react";
+import type { FormEvent } from "react";
 import { useTranslation } from "react-i18next";
 import type { Poll } from "../api/types";
+import { useKeptForm } from "../session/use-kept-form";
 import { useStore } from "../store/live";
 
 const KINDS = ["single", "multiple", "sign_up"] as const;
 const OPTIONS_MAX = 20;
 const OPTION_CHARS_MAX = 60;
 const OPEN_MS_MAX = 366 * 86_400_000;
+const EMPTY = {
+  kind: "single" as Poll["kind"],
+  question: "",
+  lines: "",
+  anonymous: false,
+  day: "",
+  time: "18:00",
+  isChecked: false,
+};
+
+const hasInput = ({ question, lines }: typeof EMPTY): boolean => Boolean(question || lines);
 
 function optionsProblem(options: readonly string[]) {
   if (options.length < 2 || options.length > OPTIONS_MAX) return "count";
@@ -19,15 +31,7 @@ function optionsProblem(options: readonly string[]) {
 export function PollForm({ channelId, onDone }: { channelId: string; onDone: () => void }) {
   const { t } = useTranslation();
   const store = useStore();
-  const [form, setForm] = useState({
-    kind: "single" as Poll["kind"],
-    question: "",
-    lines: "",
-    anonymous: false,
-    day: "",
-    time: "18:00",
-    isChecked: false,
-  });
+  const [form, setForm] = useKeptForm([store.get().me.id, `poll.${channelId}`], EMPTY, hasInput);
   const change = (part: Partial<typeof form>) => setForm({ ...form, ...part });
   const field = (name: "question" | "lines" | "day" | "time") => ({
     value: form[name],
@@ -56,7 +60,7 @@ export function PollForm({ channelId, onDone }: { channelId: string; onDone: () 
     onDone();
   };
   return (
-    <form className="hf-stack" data-unsaved={form.question || form.lines ? "" : undefined} onSubmit={submit}>
+    <form className="hf-stack" data-unsaved={hasInput(form) ? "" : undefined} onSubmit={submit}>
       <SegmentedControl
         aria-label={t("polls.kind")}
         value={form.kind}

@@ -23,15 +23,16 @@ function unsavedText(value: string): string | undefined {
 export function isUnsent([key, value]: readonly [string, string]): boolean {
   return key.startsWith("holdfast.draft.")
     ? unsavedText(value) !== undefined
-    : /^holdfast\.(outbox|beside)\./.test(key);
+    : /^holdfast\.(outbox|beside|form)\./.test(key);
 }
 
 export function countUnsent(entries: readonly (readonly [string, string])[], marks: readonly Mark[]): Unsent {
   const drafts = entries.filter(([key, value]) => key.startsWith("holdfast.draft.") && unsavedText(value)?.trim());
+  const forms = entries.filter(([key]) => key.startsWith("holdfast.form."));
   return {
     messages: entries.filter(([key]) => key.startsWith("holdfast.outbox.")).length,
     // Several tabs may have one in the same place.
-    drafts: new Set(drafts.map(([key]) => key.split("@")[0])).size,
+    drafts: new Set(drafts.map(([key]) => key.split("@")[0])).size + forms.length,
     files: marks.filter(({ message }) => message === null).length,
   };
 }
