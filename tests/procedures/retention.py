@@ -65,7 +65,8 @@ def check(world: World) -> None:
             old = [it for it in load.messages(node, load.ids[room.name]) if it["body"].startswith(EXPIRING)]
             require(not old, f"NOT EXPIRED: {old}")
         recipient = node.run("hold", "keygen", "--out", key)["public_key"]
-        request = node.run("hold", "request", "--recipient", recipient, "--reason", "Case")["id"]
+        request = world.order("hold", "request", "--recipient", recipient, "--reason", "Case")["id"]
+        node = world.active()
         node.request("POST", f"admin/approvals/{request}/decision", load.token, {"approve": True}).json()
         node.run("hold", "export", request, sealed)
         node.run("hold", "decrypt", sealed, "--identity", key)
