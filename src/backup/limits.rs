@@ -140,3 +140,5 @@ pub(crate) const RESTORE_CLOCK_STEP_MS: u64 = 60_000;
 pub(crate) const RETENTION_LIST_REST_FACTOR: u32 = 50;
 /// The coming runs of a schedule in which its longest gap is sought: more than a week of hourly ones.
 pub(crate) const SCHEDULE_GAP_RUNS: usize = 200;
+/// The newest lines about readers that a merge brings back with a lost channel. They are logged in one entry.
+pub const MERGE_READER_CHANGES_MAX: usize = 100;

@@ -85,6 +85,40 @@ async fn a_later_import_and_an_enabled_account_leave_a_line() {
 }
 
 #[tokio::test]
+async fn a_bot_leaves_a_line_when_its_token_stops_or_starts_working() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let admin = owner.invite("admin", &[]).await;
+    let channel = admin.channel("private", &[&owner]).await;
+    owner.say(&channel, "figures").await;
+    let made = admin.api.post("/bots", json!({"name": "Echo", "channel_ids": [channel]})).await.expect(201);
+    let bot = made["bot"]["user"]["id"].as_str().unwrap();
+    let mut count = owner.reader_changes(&channel).await.len();
+    let mut expect = async |list: &str| {
+        let lines = owner.api.get(&format!("/channels/{channel}/reader-changes")).await.expect(200);
+        let reader = &lines["items"][0][list]["items"][0];
+        count += 1;
+        assert_eq!(
+            (lines["items"].as_array().unwrap().len(), [&reader["kind"], &reader["id"]]),
+            (count, [&json!("token"), &json!(bot)])
+        );
+        owner.say(&channel, "more figures").await;
+    };
+    owner.say(&channel, "more figures").await;
+    admin.api.delete(&format!("/bots/{bot}")).await.expect(200);
+    expect("removed").await;
+    // The second token replaces the first, which changes no reader.
+    for _ in 0..2 {
+        admin.api.post(&format!("/bots/{bot}/token"), json!({})).await.expect(200);
+    }
+    expect("added").await;
+    for (version, role, list) in [(1, "member", "removed"), (2, "admin", "added")] {
+        owner.api.patch(&format!("/users/{}", admin.id), version, json!({"role": role})).await.expect(200);
+        expect(list).await;
+    }
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn a_restriction_stops_every_way_in_that_a_member_has() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let (manager, other) = (owner.hire_into("").await, owner.hire_into("Sales").await);

@@ -121,6 +121,8 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
                 periods: Some(Default::default()),
                 closed_to_ai: true,
                 case: Some(Default::default()),
+                only_managers_add: true,
+                reader_changes: vec![Default::default()],
             }),
         ),
         ("merge_messages", Step::Messages(batch)),

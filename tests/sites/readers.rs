@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::support::files::{address, send_file};
 use crate::support::readers::line;
 use crate::support::sites::Site;
-use crate::support::{Call, until};
+use crate::support::{Call, Person, until};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_site_shows_the_line_keeps_the_restriction_and_ends_the_tickets() {
@@ -55,4 +55,29 @@ async fn a_visit_during_a_cut_leaves_a_line_at_the_other_site() {
     assert_eq!(ann.reader_changes(&channel).await, lines);
     let newest = ann.api.get(&format!("/channels/{channel}/reader-changes")).await.expect(200);
     assert_eq!(newest["items"][0]["added"]["items"][0]["kind"], "visitor");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_account_that_was_enabled_only_during_a_cut_leaves_a_line_at_the_other_site() {
+    let (first, owner, _) = Site::first().await;
+    let (ann, ben) = (owner.hire_into("").await, owner.hire_into("").await);
+    let channel = owner.channel("private", &[&ann, &ben]).await;
+    let disable = async |admin: &Person, user: &Person, disabled: bool| {
+        let path = format!("/users/{}", user.id);
+        let version = admin.api.get(&path).await.expect(200)["version"].as_u64().unwrap();
+        admin.api.patch(&path, version, json!({"disabled": disabled})).await.expect(200);
+    };
+    disable(&owner, &ann, true).await;
+    let second = first.linked("Guangzhou").await;
+    let there = second.sign_in(&owner).await;
+    first.cut(&second).await;
+    disable(&there, &ann, false).await;
+    // Disabling at both sites is no visit.
+    for (admin, user) in [(&there, &ann), (&there, &ben), (&owner, &ben)] {
+        disable(admin, user, true).await;
+    }
+    second.dial(&first).await;
+    second.sync(&first).await;
+    let lines = [line(&owner.id, &[], &[&ann, &ben]), line("", &[&ann], &[])];
+    assert_eq!(owner.reader_changes(&channel).await, lines);
 }

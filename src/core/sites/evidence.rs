@@ -48,16 +48,23 @@ pub(crate) fn last_write(view: &dyn View, name: &Name) -> Read<Option<(u64, u64)
     Ok(cells::get(view, name)?.versions.last().map(|version| (version.stamp.ms, version.user)))
 }
 
-/// The name of a member cell whose change shows that its user was a member at another site, and is none now.
-pub(crate) fn ended_membership(write: &Write) -> Option<&Name> {
+/// The name of a cell whose change shows that its user was a member, or was enabled, at another site, and is not now.
+pub(crate) fn ended_access(write: &Write) -> Option<&Name> {
     let Some(Value::SiteCell(new)) = &write.after else { return None };
-    if new.name.kind() != Kind::Member || !super::values::shown(&new.name, &new.cell).is_empty() {
+    let is_member_cell = new.name.kind() == Kind::Member;
+    if !is_member_cell && new.name.kind() != Kind::Disabled {
         return None;
     }
-    let old = if let Some(Value::SiteCell(old)) = &write.before { old.cell.versions.as_slice() } else { &[] };
-    let (known, fresh): (Vec<_>, Vec<_>) = new.cell.versions.iter().partition(|version| old.contains(version));
+    let grants = |value: &[u8]| value.is_empty() != is_member_cell;
+    let has_access = |cell| grants(&super::values::shown(&new.name, cell));
+    let none = Cell::default();
+    let old = if let Some(Value::SiteCell(old)) = &write.before { &old.cell } else { &none };
+    if has_access(old) || has_access(&new.cell) {
+        return None;
+    }
+    let (known, fresh): (Vec<_>, Vec<_>) = new.cell.versions.iter().partition(|version| old.versions.contains(version));
     // A removal beside a known one is concurrent with it, and says nothing new.
-    fresh.iter().any(|version| known.is_empty() || !version.value.is_empty()).then_some(&new.name)
+    fresh.iter().any(|version| known.is_empty() || grants(&version.value)).then_some(&new.name)
 }
 
 /// Whether a site knows a conversation as a direct or group message.

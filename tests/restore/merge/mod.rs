@@ -131,6 +131,10 @@ async fn lost_conversations_and_authors_come_back_whole() {
     let newcomer = owner.invite("admin", &[]).await;
     let private = owner.channel("private", &[&member, &demoted]).await;
     write_everything(&owner, &member, &private, "zebra").await;
+    let seat = format!("/channels/{private}/members/{}", newcomer.id);
+    owner.api.put(&seat, json!({})).await.expect(200);
+    owner.api.put(&format!("/channels/{private}/adding"), json!({"only_managers_add": true})).await.expect(204);
+    let lines = member.reader_changes(&private).await;
     let file = send_file(&member, &private, "合同.txt", b"signed in March").await;
     let group = open(&owner, "group", json!({"user_ids": [member.id, newcomer.id]})).await;
     newcomer.say(&group, "hello from a lost account").await;
@@ -151,6 +155,9 @@ async fn lost_conversations_and_authors_come_back_whole() {
     assert_eq!((left_out(&report), &report["keep_source"]), (json!({"deleted_in_source": 1}), &json!(false)));
     assert_eq!((seen(&member, &private).await, seen(&member, &group).await), before);
     assert_eq!(read(&member.api, &private, &file).await.text(), "signed in March");
+    assert_eq!(member.reader_changes(&private).await[..lines.len()], lines);
+    let seat = format!("/channels/{private}/members/{}", demoted.id);
+    member.api.put(&seat, json!({})).await.refused(403, "only_managers_add");
     assert_eq!(texts(&owner, &direct).await, ["new direct", "lost direct"]);
     member.until_found("account", &["hello from a lost account"]).await;
     demoted.api.get(&format!("/channels/{private}/messages")).await.expect(404);

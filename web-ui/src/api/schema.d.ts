@@ -15230,7 +15230,7 @@ export interface components {
          * @description What can read a channel.
          * @enum {string}
          */
-        ReaderKind: "user" | "webhook" | "assistant" | "account" | "visitor";
+        ReaderKind: "user" | "webhook" | "assistant" | "account" | "visitor" | "token";
         /**
          * @description How a server sends a model's reasoning.
          * @enum {string}
@@ -17239,7 +17239,7 @@ export interface components {
             ca_pem: string;
             /**
              * Format: int64
-             * @description The index of the last audit record that was delivered; 0: none.
+             * @description The index of the last audit record whose delivery is confirmed; 0: none.
              */
             delivered_index: number;
             error?: null | components["schemas"]["SyslogError"];
@@ -17261,7 +17261,7 @@ export interface components {
             version: number;
             /**
              * Format: int64
-             * @description Records whose delivery is not yet confirmed, counted up to 1,000.
+             * @description Records that are not yet sent, or whose connection is younger than 25 seconds, counted up to 1,000.
              */
             waiting: number;
         };

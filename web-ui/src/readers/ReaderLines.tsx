@@ -12,7 +12,7 @@ type Reader = ReaderChange["added"]["items"][number];
 /** More names are shown on request. */
 const SHOWN_MAX = 8;
 
-const wordingOf = ({ kind }: Reader) => (kind === "visitor" || kind === "account" ? kind : "member");
+const wordingOf = ({ kind }: Reader) => (["visitor", "account", "token"].includes(kind) ? kind : "member");
 
 /** The changes after the messages `from` to `to`. */
 export function ReaderLines({ changes, from, to }: { changes: readonly ReaderChange[]; from: number; to: number }) {
@@ -29,6 +29,7 @@ function Line({ change }: { change: ReaderChange }) {
   const nameOf = ({ kind, id, name }: Reader): string => {
     if (kind === "webhook" || kind === "assistant") return t(`readers.${kind}`, { name });
     if (kind === "account") return name;
+    if (kind === "token") return t("readers.bot", { name });
     const known = names(id);
     if (users[id]?.role === "bot") return t("readers.bot", { name: known });
     return id in users ? known : name;
@@ -49,6 +50,7 @@ function Line({ change }: { change: ReaderChange }) {
       const names = more > 0 && at === wordings.length - 1 ? t("readers.more", { list, more }) : list;
       if (wording === "visitor") return t("readers.visitor", { names, time: shortDate(change.at_ms) });
       if (wording === "account") return t(`readers.${what}_account`, { names });
+      if (wording === "token") return t(`readers.${what}`, { names });
       return t(actor ? `readers.${what}_by` : `readers.${what}`, { actor: actorName, names });
     });
     return [...(others.length < items.length ? [t(`readers.${what}_self`, { actor: actorName })] : []), ...groups];

@@ -9,7 +9,7 @@ use holdfast_core::chat::history::merge::commands::{
     MergeConversation, MergeMessages, MergePeople, MergedErasure, MergedMessage, MessageRef, Step,
 };
 use holdfast_core::chat::history::merge::{counterpart, is_merged};
-use holdfast_core::chat::{copies, senders};
+use holdfast_core::chat::{copies, readers, senders};
 use holdfast_core::command::{Command, ImportHistory};
 use holdfast_core::erasure;
 use holdfast_core::ids::{ChannelId, UserId, WebhookId};
@@ -45,6 +45,10 @@ pub(super) fn conversation(job: &mut Job<'_>, history: &History<'_>, difference:
     if target.is_none() {
         new.periods = history.policies.of_lost((history.state, live), &lost)?;
         new.closed_to_ai = history.state.get(&Key::ClosedToAi(ChannelId(lost.id)))?.is_some();
+        new.only_managers_add = readers::is_adding_restricted(history.state, ChannelId(lost.id))?;
+        let lines =
+            readers::changes::page(history.state, ChannelId(lost.id), u64::MAX, limits::MERGE_READER_CHANGES_MAX)?;
+        new.reader_changes = lines.into_iter().rev().map(|(_, line)| (*line).clone()).collect();
         new.case = cases::get(history.state, ChannelId(lost.id))?;
         people.extend(new.case.iter().flat_map(|case| [case.desk, case.visitor]));
         for (user, role) in members(history, live, &lost)? {

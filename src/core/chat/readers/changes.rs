@@ -1,15 +1,15 @@
 //! Records each change of who can read a private channel.
 //!
-//! - The lines are derived from the rows that an entry writes, so no command, merge or packet of another site can omit one.
+//! - The lines are derived from the rows that an entry writes, so every command, merge and packet of another site takes the same path.
 //! - A line is no message: it has no `seq`, and reaches no bot, webhook, search index or unread count.
 //! - Each site derives its own, and places them where the change arrived.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::row::{Newcomer, Reader, ReaderChange, ReaderKind, Readers};
 use crate::access;
-use crate::chat::{Context, Ruled, channels, head, history};
+use crate::chat::{Context, Ruled, bots, channels, head, history, sponsors};
 use crate::command::Command;
 use crate::ids::{ChannelId, UserId};
 use crate::keys::Key;
@@ -77,27 +77,56 @@ fn collect(write: &Write, steps: &mut Steps) {
     }
 }
 
-/// The changes that leave a channel's members as they are.
-fn collect_indirect(view: &dyn View, write: &Write, is_received: bool, steps: &mut Steps) -> Read<()> {
-    let step = |kind: ReaderKind, id, is_added| Step {
-        reader: Reader { kind: kind.into(), id, ..Reader::default() },
-        is_added,
-        joined_ms: None,
-    };
-    let mut add = |channel, step: Step| {
-        let steps = steps.entry(channel).or_default();
-        if steps.iter().all(|other| other.reader.id != step.reader.id) {
-            steps.push(step);
+/// Whether a bot's token works. A scan does not find one that is among the entry's `writes`.
+fn is_active_bot(view: &dyn View, writes: &[Write], bot: UserId) -> Read<bool> {
+    let Some(row) = view.row::<rows::Bot>(Key::Bot(bot))? else { return Ok(false) };
+    let is_issued =
+        |write: &Write| matches!(write.key, Key::UserSession(user, _) if user == bot) && write.after.is_some();
+    Ok((writes.iter().any(is_issued) || bots::has_token(view, bot)?) && sponsors::is_admin(view, row.creator)?)
+}
+
+/// The bots whose token a write may have started or stopped.
+fn affected_bots(before: &dyn View, write: &Write) -> Read<Vec<UserId>> {
+    let is_admin = |row: &rows::User| !row.disabled && row.role() >= Role::Admin;
+    Ok(match (write.key, &write.before, &write.after) {
+        (Key::Bot(user) | Key::UserSession(user, _), ..) if bots::is_confined(before, user)? => vec![user],
+        (_, Some(Value::User(old)), Some(Value::User(new))) if is_admin(old) != is_admin(new) => {
+            sponsors::bots(before)?.into_iter().filter(|(_, row)| row.creator == new.id).map(|(bot, _)| bot).collect()
+        }
+        _ => Vec::new(),
+    })
+}
+
+/// Adds the changes that leave a channel's members as they are.
+fn collect_indirect(before: &dyn View, ctx: &Context<'_>, is_received: bool, steps: &mut Steps) -> Read<()> {
+    let mut known: BTreeSet<_> =
+        steps.iter().flat_map(|(channel, steps)| steps.iter().map(|step| (*channel, step.reader.id))).collect();
+    let mut add = |channels: Vec<ChannelId>, kind: ReaderKind, id, is_added| {
+        for channel in channels.into_iter().filter(|channel| known.insert((*channel, id))) {
+            let reader = Reader { kind: kind.into(), id, ..Reader::default() };
+            steps.entry(channel).or_default().push(Step { reader, is_added, joined_ms: None });
         }
     };
-    if let (Some(Value::User(old)), Some(Value::User(new))) = (&write.before, &write.after)
-        && old.disabled != new.disabled
-    {
-        for channel in access::channels_of(view, UserId(new.id))? {
-            add(channel, step(ReaderKind::Account, new.id, old.disabled));
+    let (channels_of, mut bots) = (|user| access::channels_of(before, UserId(user)), BTreeSet::new());
+    for write in ctx.changes.writes() {
+        bots.extend(affected_bots(before, write)?);
+        if let (Some(Value::User(old)), Some(Value::User(new))) = (&write.before, &write.after)
+            && old.disabled != new.disabled
+        {
+            add(channels_of(new.id)?, ReaderKind::Account, new.id, old.disabled);
+        } else if is_received && let Some(name) = sites::evidence::ended_access(write) {
+            if name.kind() == Kind::Member {
+                add(vec![ChannelId(name.scope)], ReaderKind::Visitor, name.user, true);
+            } else {
+                add(channels_of(name.user)?, ReaderKind::Visitor, name.user, true);
+            }
         }
-    } else if is_received && let Some(name) = sites::evidence::ended_membership(write) {
-        add(ChannelId(name.scope), step(ReaderKind::Visitor, name.user, true));
+    }
+    for bot in bots {
+        let is_active = is_active_bot(&ctx.changes, ctx.changes.writes(), bot)?;
+        if is_active != is_active_bot(before, &[], bot)? {
+            add(channels_of(bot.0)?, ReaderKind::Token, bot.0, is_active);
+        }
     }
     Ok(())
 }
@@ -106,9 +135,7 @@ fn collect_indirect(view: &dyn View, write: &Write, is_received: bool, steps: &m
 pub(crate) fn observe(ctx: &mut Context<'_>, command: &Command, before: &dyn View) -> Ruled<()> {
     let (mut steps, is_received) = (Steps::new(), matches!(command, Command::Site(_)));
     ctx.changes.writes().iter().for_each(|write| collect(write, &mut steps));
-    for write in ctx.changes.writes() {
-        collect_indirect(before, write, is_received, &mut steps)?;
-    }
+    collect_indirect(before, ctx, is_received, &mut steps)?;
     if steps.is_empty() || !has_fifth_rules(&ctx.changes)? {
         return Ok(());
     }
@@ -145,14 +172,21 @@ fn record(ctx: &mut Context<'_>, channel: &rows::Channel, steps: Vec<Step>, is_r
     let is_announced = |step: &Step| match step.reader.kind() {
         ReaderKind::User => false,
         ReaderKind::Account => step.is_added,
-        ReaderKind::Webhook | ReaderKind::Assistant | ReaderKind::Visitor => true,
+        ReaderKind::Webhook | ReaderKind::Assistant | ReaderKind::Visitor | ReaderKind::Token => true,
     };
     let needs_event = steps.iter().any(is_announced);
     for step in steps.into_iter().filter(|step| !is_first_member(step)) {
-        let cell = Name { user: step.reader.id, ..Name::new(Kind::Member, id.0) };
+        let user = step.reader.id;
+        // A visitor who is still a member was enabled and disabled again.
+        let is_account = step.reader.kind() == ReaderKind::Visitor && channels::is_member(ctx, id, UserId(user))?;
+        let cell = if is_account {
+            Name::of_user(Kind::Disabled, user)
+        } else {
+            Name { user, ..Name::new(Kind::Member, id.0) }
+        };
         let written = if is_received { sites::evidence::last_write(&ctx.changes, &cell)? } else { None };
         let (at_ms, actor) = match step.reader.kind() {
-            ReaderKind::Account => (ctx.now_ms, ctx.actor.user),
+            ReaderKind::Account | ReaderKind::Token => (ctx.now_ms, ctx.actor.user),
             // The cell names only who ended the visit.
             ReaderKind::Visitor => (written.map_or(ctx.now_ms, |(at_ms, _)| at_ms), 0),
             _ => written.unwrap_or((ctx.now_ms, ctx.actor.user)),

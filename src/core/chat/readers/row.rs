@@ -13,8 +13,10 @@ pub enum ReaderKind {
     Assistant = 2,
     /// A member whose account was enabled or disabled.
     Account = 3,
-    /// A user who was added and removed at another site before this one learnt of it.
+    /// A user who was added and removed, or enabled and disabled, at another site before this one learnt of it.
     Visitor = 4,
+    /// A bot among the members whose token has started or stopped working.
+    Token = 5,
 }
 
 /// A reader of a channel.

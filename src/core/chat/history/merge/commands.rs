@@ -1,6 +1,7 @@
 //! The steps of a merge. They name messages by ID, so they mean the same in every history.
 
 use crate::assistants::row::Case;
+use crate::chat::readers::row::ReaderChange;
 use crate::command::RestoredContent;
 use crate::erasure::progress::FormerIdentity;
 use crate::retention::row::RetentionPeriods;
@@ -108,6 +109,12 @@ pub struct MergeConversation {
     /// The help desk case that it is. Its name then follows from the accounts of this history.
     #[prost(message, optional, tag = "6")]
     pub case: Option<Case>,
+    /// Only its managers may add people.
+    #[prost(bool, tag = "7")]
+    pub only_managers_add: bool,
+    /// Its newest lines about readers, the oldest first.
+    #[prost(message, repeated, tag = "8")]
+    pub reader_changes: Vec<ReaderChange>,
 }
 
 /// A message of a channel or thread.

@@ -129,7 +129,16 @@ fn create_user(ctx: &mut Context<'_>, lost: &rows::User) -> Ruled<()> {
 }
 
 fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ruled<()> {
-    let MergeConversation { channel: lost, managers, members, periods, closed_to_ai, case } = command;
+    let MergeConversation {
+        channel: lost,
+        managers,
+        members,
+        periods,
+        closed_to_ai,
+        case,
+        only_managers_add,
+        reader_changes,
+    } = command;
     let id = ChannelId(lost.id);
     if let Some(existing) = counterpart(&ctx.changes, lost)? {
         if existing != id {
@@ -154,6 +163,12 @@ fn create_conversation(ctx: &mut Context<'_>, command: &MergeConversation) -> Ru
     }
     if *closed_to_ai {
         ctx.changes.put(Key::ClosedToAi(id), Reference { id: id.0 })?;
+    }
+    if *only_managers_add {
+        ctx.changes.put(Key::AddingSwitches(id), Reference { id: 1 })?;
+    }
+    for (number, line) in (1..).zip(reader_changes) {
+        ctx.changes.put(Key::ReaderChange(id, number), line.clone())?;
     }
     if let Some(key) = unique_key(&row) {
         ctx.changes.put(key, Reference { id: id.0 })?;
