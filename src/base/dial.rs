@@ -68,8 +68,11 @@ fn interleave(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
     all
 }
 
-/// Starts the next attempt after the delay, or as soon as one fails. Earlier attempts keep running.
-async fn race<T, F>(addresses: Vec<SocketAddr>, attempt: impl Fn(SocketAddr) -> F) -> io::Result<T>
+/// The first attempt that succeeds. The next starts after a delay, or as soon as one fails. Earlier attempts keep running.
+///
+/// # Errors
+/// That of the last attempt.
+pub async fn race<T, F>(addresses: Vec<SocketAddr>, attempt: impl Fn(SocketAddr) -> F) -> io::Result<T>
 where
     F: Future<Output = io::Result<T>>,
 {

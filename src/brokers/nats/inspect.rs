@@ -88,6 +88,12 @@ impl Stream<'_> {
             );
             warnings.push(problem("broker_evicts", detail));
         }
+        if config.retention == async_nats::jetstream::stream::RetentionPolicy::Interest {
+            let detail = format!(
+                "the stream {name} drops a message at once if it has no consumer: give it the retention policy `limits`"
+            );
+            warnings.push(problem("broker_evicts", detail));
+        }
         warnings.extend(self.inspect_capacity());
         Ok(warnings)
     }
