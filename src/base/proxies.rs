@@ -33,7 +33,9 @@ impl TrustedProxies {
     #[must_use]
     pub fn client(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         let lines = headers.get_all("x-forwarded-for").into_iter().rev();
-        let mut entries = lines.flat_map(|line| line.as_bytes().rsplit(|byte| *byte == b','));
+        let entries = lines.flat_map(|line| line.as_bytes().rsplit(|byte| *byte == b','));
+        // That is how nginx names a proxy on its own machine that reaches it by a Unix socket.
+        let mut entries = entries.filter(|entry| entry.trim_ascii() != b"unix:");
         let mut client = peer;
         while self.contains(client)
             && let Some(address) = entries.next().and_then(parse_entry)
@@ -60,7 +62,8 @@ mod tests {
     #[test]
     fn the_client_is_the_last_untrusted_address() {
         let proxies = TrustedProxies::new(&["127.0.0.1", "10.1.0.0/16", "fd00::/64"].map(str::to_owned));
-        let cases: [(&str, &[&str], &str); 10] = [
+        let cases: [(&str, &[&str], &str); 11] = [
+            ("127.0.0.1", &["1.1.1.1, 10.2.0.7, unix:"], "10.2.0.7"),
             ("127.0.0.1", &["1.1.1.1, 10.2.0.7, 10.1.9.9"], "10.2.0.7"),
             ("127.0.0.1", &["1.1.1.1", "10.2.0.7", "[fd00::5]:443,10.1.9.9:80"], "10.2.0.7"),
             ("127.0.0.1", &["10.1.0.1, 10.2.0.7"], "10.2.0.7"),
