@@ -83,7 +83,7 @@ pub const SYSLOG_PROVISIONAL_SECONDS: u64 = 25;
 /// How long a connection is held open for a test message or a chain hash. HAProxy gives up a receiver that refuses connections after 3 s.
 pub const SYSLOG_SHORT_HOLD_SECONDS: u64 = 5;
 /// The longest silence on a connection that is held open, so that no idle timeout closes it.
-pub const SYSLOG_IDLE_SECONDS_MAX: u64 = 8;
+pub const SYSLOG_IDLE_SECONDS_MAX: u64 = 6;
 /// How long the server may take to close after us. A relay that gives up within this time looks like a receiver that has read everything.
 pub const SYSLOG_CLOSE_SECONDS_MAX: u64 = 2;
 /// Before a syslog server that failed is tried again.
