@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::support::imports::{Mattermost, post};
 use crate::support::people::client_id;
-use crate::support::retention::{Clock, NO_INDEX, expire, shorten, write_everything};
+use crate::support::retention::{Clock, NO_INDEX, expire, scrub, shorten, write_everything};
 use crate::support::sites::send_many;
 use crate::support::{Options, Person, Server, Ws, residue, until};
 
@@ -124,7 +124,7 @@ async fn expired_text_leaves_every_response_and_every_file() {
     assert_eq!((&root["expired"], &root["thread"]["first_seq"]), (&json!(true), &json!(3)));
     member.until_texts(&thread, &["live reply"]).await;
 
-    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    scrub(&server).await;
     server.stop().await;
     residue::assert_erased(server.data(), &word);
 }
@@ -176,7 +176,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
     server.finish_import().await;
     expire(&server).await;
     assert_eq!(owner.history(&channel).await, [Value::Null; 0]);
-    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    scrub(&server).await;
 
     assert_eq!(owner.api.get("/admin/files").await.expect(200)["largest"], json!([]));
     let export = super::discovery::Counsel::new().await.obtain(&server, &second, &[]).await;
@@ -192,7 +192,7 @@ async fn a_hold_is_invisible_and_keeps_every_version_until_a_week_after_its_rele
         expire(&server).await;
         assert_eq!(owner.api.get("/admin/holds").await.expect(200)["preserved"] != 0, is_kept);
     }
-    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    scrub(&server).await;
     server.stop().await;
     residue::assert_erased(server.data(), &word);
 }
@@ -211,7 +211,7 @@ async fn with_steady_traffic_the_data_directory_stops_growing() {
         let file = crate::support::files::send_file(&owner, &channel, "a.bin", &vec![round as u8; FILE_BYTES]).await;
         owner.say(&owner.thread(&channel, file["seq"].as_u64().unwrap()).await, "reply").await;
         expire(&server).await;
-        server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+        scrub(&server).await;
         sizes.push(holdfast::bench::machine::allocated_bytes(server.data()));
     }
     assert_eq!(owner.history(&channel).await.len(), 2 * 301);
@@ -224,7 +224,7 @@ async fn a_scrub_under_a_wrong_clock_is_repeated_when_the_clock_is_corrected() {
     let clock = Clock::new();
     let (mut server, owner) = Server::start_set_up(clock.options(Options::plain().config(NO_INDEX))).await;
     clock.set(20);
-    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    scrub(&server).await;
     clock.set(0);
     until("the node is clean again", async || {
         let clean_before_ms =

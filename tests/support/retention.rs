@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::files::send_file;
 use super::people::client_id;
-use super::{Command, Options, Person, Server};
+use super::{Command, Options, Person, Server, until};
 
 /// A scrub waits for the indexer, which has a low priority.
 pub(crate) const NO_INDEX: &str = "[search]\nindex = false\n";
@@ -52,6 +52,16 @@ pub(crate) async fn shorten(server: &Server, target: &str, days: u32) {
 /// Confirms the clock, waits for a run, and returns the status.
 pub(crate) async fn expire(server: &Server) -> Value {
     server.command(&["--json", "retention", "run", "--confirm"]).run().await.json()
+}
+
+/// Scrubs until every node is clean. `--wait` also returns for a late node, as one is if the clock jumped during an automatic scrub.
+pub(crate) async fn scrub(server: &Server) {
+    server.command(&["retention", "scrub", "--wait"]).run().await.expect(0);
+    until("every node is clean", async || {
+        let status = server.command(&["--json", "retention", "scrub", "--status"]).run().await.json();
+        status["nodes"].as_array().unwrap().iter().all(|node| node["state"] == "clean").then_some(())
+    })
+    .await;
 }
 
 /// Writes every kind of text and file into a channel. Each has the word, followed by a space and one of the returned labels.
