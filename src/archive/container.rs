@@ -76,7 +76,7 @@ impl Container {
     pub fn open(path: &Path) -> Result<Self, ArchiveError> {
         let metadata = path.metadata().map_err(|error| with_path(path, &error))?;
         let mut entries = match metadata.file_type() {
-            kind if kind.is_dir() => folder::list(path)?,
+            kind if kind.is_dir() => folder::list(path, "")?,
             kind if kind.is_file() => list_file(path, metadata.len())?,
             _ => return Err(ArchiveError::Unknown("it is neither a file nor a folder".into())),
         };
@@ -138,7 +138,14 @@ fn list_file(path: &Path, size: u64) -> Result<Vec<Entry>, ArchiveError> {
     // The NULs are those of UTF-16.
     if encoding_rs::UTF_8.decode(&start).0.trim_start_matches(['\0', ' ', '\t', '\r', '\n']).starts_with('{') {
         Budget::default().charge(WHOLE, size)?;
-        return Ok(vec![Entry { name: BARE_NAME.to_owned(), size, content: Content::File(path.into()) }]);
+        // Mattermost's files are beside it. A folder with `state` is this server's own.
+        let data = path.with_file_name("data");
+        let is_export = path.extension().is_some_and(|extension| extension == "jsonl")
+            && data.symlink_metadata().is_ok_and(|found| found.is_dir())
+            && !data.join("state").exists();
+        let mut entries = if is_export { folder::list(&data, "data/")? } else { Vec::new() };
+        entries.push(Entry { name: BARE_NAME.to_owned(), size, content: Content::File(path.into()) });
+        return Ok(entries);
     }
     let has = |offset: usize, signature| start.get(offset..).is_some_and(|rest| rest.starts_with(signature));
     if start.starts_with(b"age-encryption.org/") {

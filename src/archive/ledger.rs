@@ -22,6 +22,12 @@ pub struct Ledger {
     pub other: Tally,
     /// What imported records lose, by rule.
     pub losses: BTreeMap<String, Finding>,
+    /// The fields that have no equivalent here, as `record.field`, each with the number of records in which it had a value.
+    #[serde(default)]
+    pub dropped_fields: BTreeMap<String, u64>,
+    /// The same for the fields that this version does not know. Beyond 200 names, they are counted as `…`.
+    #[serde(default)]
+    pub unknown_fields: BTreeMap<String, u64>,
 }
 
 /// The records of one kind. Imported, skipped and failed records add up to the input.

@@ -11,4 +11,4 @@ mod reader;
 pub use container::Container;
 pub use error::ArchiveError;
 pub use ledger::{Finding, Ledger, Tally};
-pub use reader::{Archive, Format, Item, Messages};
+pub use reader::{Archive, ClosedTeam, Deletion, Format, Item, Messages};

@@ -45,3 +45,7 @@ pub const ARCHIVE_PROGRESS_BYTES: u64 = 1 << 20;
 pub const ARCHIVE_EXAMPLES_MAX: usize = 5;
 /// Bytes of such a location, and of a name that replaces an ID in a text.
 pub const ARCHIVE_LABEL_BYTES_MAX: usize = 300;
+/// Names of unknown fields that a report lists.
+pub const ARCHIVE_UNKNOWN_FIELDS_MAX: usize = 200;
+/// Links to other messages that are rewritten in one message.
+pub const ARCHIVE_LINKS_PER_MESSAGE_MAX: usize = 100;

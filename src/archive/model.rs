@@ -101,6 +101,50 @@ pub struct Channel {
     /// Its picture.
     #[serde(default, skip_serializing_if = "is_default")]
     pub picture: Option<File>,
+    /// What its managers have set.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub settings: ChannelSettings,
+}
+
+/// The settings of a channel.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ChannelSettings {
+    /// Slow mode: the seconds between two messages of one member.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub slow_seconds: u32,
+    /// In an announcement channel: all members may reply in threads.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub members_may_reply: bool,
+    /// Only managers may add people.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub only_managers_add: bool,
+    /// Assistants may not read it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub closed_to_ai: bool,
+    /// Its keyword replies.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub keyword_replies: Option<KeywordReplies>,
+}
+
+/// The keyword replies of a channel.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct KeywordReplies {
+    /// The ID of the person in whose name they are sent.
+    pub sender: String,
+    /// A JSON list of the rules, as in the API.
+    pub rules: String,
+}
+
+/// When a conversation notifies a member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Notify {
+    /// At every message.
+    All,
+    /// At a mention.
+    Mentions,
+    /// Never.
+    Muted,
 }
 
 /// A member of a channel.
@@ -111,6 +155,18 @@ pub struct Member {
     /// The person manages the channel.
     #[serde(default, skip_serializing_if = "is_default")]
     pub manager: bool,
+    /// Absent: the default for its kind.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub notify: Option<Notify>,
+    /// It is among the person's favourites.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub favourite: bool,
+    /// The person has closed this direct or group message.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub closed: bool,
+    /// The messages from this time on are unread. Absent: none is.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub unread_from_ms: Option<u64>,
 }
 
 /// One line of `messages/<channel>.jsonl`.
@@ -143,6 +199,12 @@ pub struct Message {
     /// Attached files.
     #[serde(default, skip_serializing_if = "is_default")]
     pub files: Vec<File>,
+    /// The source has deleted a file of it, so one that an earlier export had is removed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_deleted_files: bool,
+    /// The links in the text that lead to other messages of the archive.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub links: Vec<Link>,
     /// Reactions.
     #[serde(default, skip_serializing_if = "is_default")]
     pub reactions: Vec<Reaction>,
@@ -194,6 +256,20 @@ pub struct Message {
     /// Only in `preserved/<channel>.jsonl`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub removed: Option<Box<Removed>>,
+}
+
+/// A link to a message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Link {
+    /// The URL, exactly as it is in the text.
+    pub url: String,
+    /// The ID of the message's channel.
+    pub channel: String,
+    /// The message's ID.
+    pub message: String,
+    /// For a reply: the ID of the thread's first message.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub thread: Option<String>,
 }
 
 /// How preserved evidence left the chat.

@@ -1,5 +1,7 @@
 //! `holdfast directory`: the company's directories from the server's own shell, through the running server.
 
+mod link;
+
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -21,7 +23,7 @@ Examples:
   holdfast directory example active_directory > corp.toml     then edit it
   holdfast directory test corp.toml --ca ca.cer --password-stdin < secret
   holdfast directory add corp.toml --ca ca.cer --password-stdin < secret
-  holdfast directory link Corp --by-name --dry-run")]
+  holdfast directory link Corp --by-email --dry-run")]
 pub struct DirectoryArgs {
     #[command(subcommand)]
     command: DirectoryCommand,
@@ -59,11 +61,14 @@ enum DirectoryCommand {
         confirm: Option<usize>,
     },
     /// Link existing accounts to directory users
-    Link(LinkArgs),
+    Link(link::LinkArgs),
     /// Unlink an account, making it a local account again
     Unlink {
         /// The account's username
         account: String,
+        /// The link was wrong: also sign out all devices, and remove what came with it
+        #[arg(long)]
+        undo: bool,
     },
     /// Remove a directory; its accounts remain, without a password
     Remove {
@@ -93,24 +98,6 @@ struct Given {
     password_stdin: bool,
 }
 
-#[derive(Clone, Debug, Args)]
-struct LinkArgs {
-    #[command(flatten)]
-    which: Named,
-    /// Link all accounts with matching names, except admins, owners and bots
-    #[arg(long, required_unless_present = "person", conflicts_with = "person")]
-    by_name: bool,
-    /// One directory user: the name in the directory, or the OpenID subject
-    #[arg(long, requires = "account")]
-    person: Option<String>,
-    /// The account to link to that user
-    #[arg(long, requires = "person")]
-    account: Option<String>,
-    /// Only show what would be done
-    #[arg(long)]
-    dry_run: bool,
-}
-
 /// Runs it.
 pub(crate) fn run(global: &Global, args: &DirectoryArgs, output: &Output) -> Result<(), CliError> {
     let server = Server(AdminClient::new(&global.data));
@@ -131,14 +118,25 @@ pub(crate) fn run(global: &Global, args: &DirectoryArgs, output: &Output) -> Res
             .sync(&server.ask(Method::PUT, &place(&server.named(&which.name)?), Some(given.body(None)?))?, None)?,
         DirectoryCommand::Sync { which, confirm } => server.sync(&server.named(&which.name)?, *confirm)?,
         DirectoryCommand::Link(link) => server.link(link)?,
-        DirectoryCommand::Unlink { account } => {
+        DirectoryCommand::Unlink { account, undo: true } => {
+            user::take_away(&server.0, account, "directory?undo=true")?;
+            (
+                json!({}),
+                format!(
+                    "The link of {account} is undone. If that was the directory's username, the account now has a number after it."
+                ),
+            )
+        }
+        DirectoryCommand::Unlink { account, undo: false } => {
             user::take_away(&server.0, account, "directory")?;
             (json!({}), format!("{account} is a local account. `holdfast user passwd {account}` gives it a password."))
         }
         DirectoryCommand::Remove { which, force } => server.remove(&which.name, *force)?,
     };
     output.show(&answer, &text)?;
-    if answer["trouble"].is_null() && answer["state"]["trouble"].is_null() { Ok(()) } else { Err(CliError::Reported) }
+    let is_sound =
+        answer["trouble"].is_null() && answer["state"]["trouble"].is_null() && items(&answer["problems"]).is_empty();
+    if is_sound { Ok(()) } else { Err(CliError::Reported) }
 }
 
 /// An answer for programs, and for people.
@@ -180,16 +178,6 @@ impl Server {
             self.ask(Method::POST, &format!("{}/sync", place(directory)), Some(json!({ "confirm": confirm })))?,
             state,
         ))
-    }
-
-    fn link(&self, link: &LinkArgs) -> Result<Told, CliError> {
-        let pairs = (!link.by_name).then(|| json!([{ "person": link.person, "account": link.account }]));
-        let body = json!({ "dry_run": link.dry_run, "pairs": pairs });
-        let answer = self.ask(Method::POST, &format!("{}/links", place(&self.named(&link.which.name)?)), Some(body))?;
-        let done = if link.dry_run { "Accounts that would be linked" } else { "Accounts linked" };
-        Ok(told(answer, |all| {
-            format!("{done}: {}\n{}", items(&all["items"]).len(), section("", &all["items"], CANDIDATE))
-        }))
     }
 
     fn remove(&self, name: &str, force: bool) -> Result<Told, CliError> {
@@ -242,10 +230,15 @@ fn example(kind: Kind) -> DirectorySettings {
 fn as_file(settings: &DirectorySettings) -> Result<Told, CliError> {
     let more = "\n# For each group that gives a role or channels:\n# [[groups]]\n# group = \"cn=ops,ou=groups,dc=corp,dc=example\"\n\
                 # role = \"admin\"\n# channel_ids = [\"392\"]\n";
-    Ok((json!(settings), toml::to_string(settings).map_err(CliError::failed)?.replace("\ngroups = []\n", "\n") + more))
+    let accounts = "\n# To sign in the users of an LDAP directory:\n# [accounts]\n# directory_id = \"391\"\n# claim = \"upn\"\n\
+                    # attribute = \"userPrincipalName\"\n# passwords_off = false\n# checks_second_factor = false\n";
+    let accounts = if settings.kind() == Kind::Oidc && settings.accounts.is_none() { accounts } else { "" };
+    let text = toml::to_string(settings).map_err(CliError::failed)?.replace("\ngroups = []\n", "\n");
+    Ok((json!(settings), text + more + accounts))
 }
 
-const CANDIDATE: &[&str] = &["person", "display_name", "account", "account_display_name"];
+const CANDIDATE: &[&str] =
+    &["person", "display_name", "email", "account", "account_display_name", "account_email", "doubt"];
 
 fn place(directory: &Value) -> String {
     format!("/{}", text(&directory["id"]))
@@ -297,7 +290,11 @@ fn state(directory: &Value) -> String {
         line("  on the standby: ", &state["standby_trouble"]["detail"]),
         line(&held, &state["held"]),
         line("  outside the search base: ", &state["moved"]),
-        section("Cannot sign in, because an account already has their username:\n", &state["waiting"], CANDIDATE),
+        section(
+            "Cannot sign in, because an account already has their username or email address:\n",
+            &state["waiting"],
+            CANDIDATE,
+        ),
     ]
     .concat()
 }

@@ -68,6 +68,12 @@ pub struct ImportArgs {
     /// Treat this as the latest export, even if an earlier one had a newer message
     #[arg(long)]
     latest: bool,
+    /// Declare the export complete: delete the imported messages and files that it lacks
+    #[arg(long)]
+    complete: bool,
+    /// Keep the public channels of a closed team or workspace public; repeatable
+    #[arg(long, value_name = "TEAM")]
+    public_team: Vec<String>,
     /// Do not ask for confirmation. This confirms no match
     #[arg(long)]
     yes: bool,
@@ -131,6 +137,8 @@ impl ImportArgs {
             upload,
             dry_run: self.dry_run || !self.yes,
             latest: self.latest,
+            complete: self.complete,
+            public_teams: (!self.public_team.is_empty()).then(|| self.public_team.clone()),
             zone: self.zone.clone(),
             source: self.source.clone().unwrap_or_default(),
             accept: self.accept.iter().map(reason).collect(),

@@ -1,6 +1,6 @@
 //! `holdfast user`: accounts from the server's own shell, through the running server.
 
-mod import;
+pub(super) mod import;
 
 use std::io::{self, BufRead, IsTerminal};
 

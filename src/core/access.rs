@@ -189,6 +189,14 @@ impl From<Seat> for May {
     }
 }
 
+/// As [`Seat::join`], but an open archive can be joined too.
+pub fn may_join(view: &(impl View + ?Sized), channel: &rows::Channel, seat: &Seat) -> Result<Allowed, ViewError> {
+    Ok(match seat.join() {
+        Err(RefusalCode::ChannelArchived) if super::chat::history::is_open_archive(view, channel)? => Ok(()),
+        verdict => verdict,
+    })
+}
+
 /// A channel as one person sees it, whether it may or not: ask the seat.
 ///
 /// # Errors
@@ -217,8 +225,10 @@ pub fn entry_with(
     let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
     let seat = Seat::of(channel, role, member.as_deref());
     let mut own = member.zip(membership).map(|(member, membership)| OwnMember::of(&member, membership));
+    let can_join_archive = seat.archived && seat.member.is_none() && may_join(view, channel, &seat)?.is_ok();
     let channel = pictures::shown(view, channel, &head)?;
     let mut may = May::from(seat);
+    may.join |= can_join_archive;
     may.add &= may.manage || !channel.only_managers_add;
     // The stored read marks follow only after the last imported message.
     if let Some(own) = own.as_mut().filter(|_| channel.importing) {

@@ -41,11 +41,20 @@ fn moment(ms: u64) -> Option<u64> {
 /// A directory, as far as it decides who gets in and with which rights.
 pub(crate) fn directory(row: &rows::DirectorySettings) -> Json {
     let rule = |rule: &rows::GroupRule| json!({"group": rule.group, "role": rule.role.map(|_| rule.role()), "channel_ids": ids(&rule.channel_ids)});
-    json!({
+    let shown = json!({
         "name": row.name, "kind": row.kind(), "urls": row.urls, "account": row.account, "base": row.base,
         "people_filter": row.people_filter, "disabled_filter": row.disabled_filter, "sign_in_group": row.sign_in_group,
         "groups": row.groups.iter().map(rule).collect::<Json>(),
-    })
+    });
+    with_field(shown, "accounts", row.accounts.as_ref().map(|source| json!(source)))
+}
+
+/// An object with one more field, if that has a value. Records of older commands must not change.
+pub(crate) fn with_field(mut object: Json, name: &str, value: Option<Json>) -> Json {
+    if let (Json::Object(fields), Some(value)) = (&mut object, value) {
+        fields.insert(name.to_owned(), value);
+    }
+    object
 }
 
 /// Accounts that have followed their directory, with the channels that it has put them in.

@@ -22,7 +22,7 @@ pub use crate::chat::channels::commands::{
     CreateChannel, OpenDirect, PutMember, RemoveMember, SetManager, UpdateChannel, UpdateMembership,
 };
 pub use crate::chat::directories::commands::{
-    EnterByDirectory, LinkAccounts, Linking, Retold, SetDirectory, SyncDirectory,
+    EnterByDirectory, LinkAccounts, LinkPurpose, Linking, Renaming, Retold, SetDirectory, SyncDirectory,
 };
 pub use crate::chat::extras::commands::{ConfirmMessage, UpdateChatRules};
 pub use crate::chat::factors::commands::{SetFactor, UpdateFactorRules, UseFactor};

@@ -322,9 +322,16 @@ fn raise_rules(ctx: &mut Context<'_>, level: u32) -> Ruled<Reply> {
         return Err(RefusalCode::Forbidden.into());
     }
     if level > rules_in_force(&ctx.changes)? {
-        ctx.changes.put(Key::Rules, rows::Rules { level })?;
+        set_rules(&mut ctx.changes, level)?;
     }
     Ok(Reply::Done)
+}
+
+fn set_rules(changes: &mut Changes<'_>, level: u32) -> Result<(), ViewError> {
+    if level >= 5 && !has_fifth_rules(changes)? {
+        crate::chat::history::close_former_copies(changes)?;
+    }
+    changes.put(Key::Rules, rows::Rules { level })
 }
 
 /// An epoch begins, perhaps under other rules.
@@ -339,7 +346,7 @@ fn epoch_started(entry: &Entry, view: &dyn View) -> Result<Applied, ApplyError> 
         return Ok(Applied::nothing());
     }
     let mut changes = Changes::new(view);
-    changes.put(Key::Rules, rows::Rules { level })?;
+    set_rules(&mut changes, level)?;
     Ok(Applied { writes: changes.into_writes(), ..Applied::nothing() })
 }
 

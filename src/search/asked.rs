@@ -223,7 +223,11 @@ impl<V: View> Asker<'_, V> {
         if scope == Scope::Joined || self.user.role() == Role::Guest {
             return Ok(BTreeSet::new());
         }
-        let mut channels = self.names.joinable();
+        let mut channels = self.names.public(false);
+        for id in self.names.public(true) {
+            let row = self.view.row::<rows::Channel>(Key::Channel(id))?.unwrap_or_default();
+            channels.extend(holdfast_core::chat::history::is_open_archive(self.view, &row)?.then_some(id));
+        }
         for (id, suspension) in suspensions::of_user(self.view, UserId(self.user.id))? {
             if suspension.until_ms > self.now_ms {
                 channels.remove(&id);
@@ -236,7 +240,8 @@ impl<V: View> Asker<'_, V> {
     pub(super) fn may_join(&self, channel: &rows::Channel) -> Result<bool, ViewError> {
         let key = Key::Suspension(ChannelId(channel.id), UserId(self.user.id));
         let is_suspended = self.view.row::<rows::Suspension>(key)?.is_some_and(|row| row.until_ms > self.now_ms);
-        Ok(!is_suspended && Seat::of(channel, self.user.role(), None).join().is_ok())
+        Ok(!is_suspended
+            && holdfast_core::access::may_join(self.view, channel, &Seat::of(channel, self.user.role(), None))?.is_ok())
     }
 
     /// Whom a name means: whoever is called exactly so, or else everybody whose name has it.

@@ -119,9 +119,9 @@ impl NameBook {
         }
     }
 
-    /// The public and announcement channels that are not archived.
-    pub(super) fn joinable(&self) -> BTreeSet<ChannelId> {
-        self.public.read().iter().filter(|(_, is_archived)| !**is_archived).map(|(id, _)| *id).collect()
+    /// The public and announcement channels that are archived, or those that are not.
+    pub(super) fn public(&self, archived: bool) -> BTreeSet<ChannelId> {
+        self.public.read().iter().filter(|(_, is_archived)| **is_archived == archived).map(|(id, _)| *id).collect()
     }
 
     /// The people with such a name, the nearest first.

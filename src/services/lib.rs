@@ -6,6 +6,7 @@ pub mod departments;
 pub mod directory;
 pub mod files;
 pub mod gossip;
+pub mod identity;
 pub mod incoming_webhooks;
 pub mod limits;
 pub mod notifications;

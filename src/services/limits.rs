@@ -352,6 +352,8 @@ pub const DIRECTORY_ANSWER_DEPTH_MAX: usize = 16;
 pub const DIRECTORY_GONE_AT_ONCE: usize = 5;
 /// People who are listed as left out, or as waiting for an admin.
 pub const DIRECTORY_LISTED_MAX: usize = 200;
+/// Rows of a file of pairs: as many people as a directory may have.
+pub const DIRECTORY_PAIRS_MAX: usize = 50_000;
 /// Groups that a test lists.
 pub const DIRECTORY_GROUPS_LISTED_MAX: usize = 2_000;
 /// People whom a test shows.

@@ -1,6 +1,7 @@
 //! Exports: scopes, the second admin, downloads, the command line and verification.
 
 mod content;
+mod round_trip;
 
 use std::collections::BTreeMap;
 use std::io::Write as _;

@@ -1,11 +1,14 @@
 //! Importing history into one server.
 
+mod last_export;
+mod usable;
+
 use serde_json::{Value, json};
 
 use crate::support::exports::Export;
-use crate::support::imports::{Mattermost, OLD_MS, post, report, zip_of};
+use crate::support::imports::{Mattermost, OLD_MS, lost, post, report, zip_of};
 use crate::support::people::client_id;
-use crate::support::{Call, Finished, Options, Person, Server, Ws, files};
+use crate::support::{Call, Finished, Options, Server, Ws, files};
 
 fn plain(user: &str, second: u64, message: &str) -> Value {
     post(user, second, message, json!({}))
@@ -19,16 +22,8 @@ fn reactions(all: &[(&str, &str)]) -> Value {
     all.iter().map(|(user, emoji)| json!({"user": user, "emoji_name": emoji, "create_at": OLD_MS})).collect()
 }
 
-async fn bodies(reader: &Person, stream: &str) -> Vec<String> {
-    reader.history(stream).await.iter().map(|message| message["body"].as_str().unwrap().to_owned()).collect()
-}
-
 fn refused_job(run: &Finished) -> Value {
     serde_json::from_str(&run.expect(1).stdout).unwrap()
-}
-
-fn lost(report: &Value, rule: &str) -> u64 {
-    report["ledger"]["losses"][rule]["count"].as_u64().unwrap_or(0)
 }
 
 #[tokio::test]
@@ -61,8 +56,8 @@ async fn repeated_runs_give_the_union_and_the_newest_version() {
     assert_eq!(server.import(&old, &[]).await["ledger"]["messages"]["imported"], 0);
     assert_eq!(server.import(&new, &[]).await["ledger"]["messages"]["imported"], 0);
     let after = ann.history(&hall).await;
-    assert_eq!(bodies(&ann, &hall).await, ["first", "see", "kept", "@ann new"]);
-    assert_eq!(bodies(&ann, after[0]["thread"]["id"].as_str().unwrap()).await, ["older than its root", "@bob later"]);
+    assert_eq!(ann.bodies(&hall).await, ["first", "see", "kept", "@ann new"]);
+    assert_eq!(ann.bodies(after[0]["thread"]["id"].as_str().unwrap()).await, ["older than its root", "@bob later"]);
     assert!(
         after[0]["reactions"][0]["emoji"] == "🎉" && after[0]["reactions"][1].is_null() && after[0]["pinned"] != true
     );
@@ -91,7 +86,7 @@ async fn repeated_runs_give_the_union_and_the_newest_version() {
     ann.change(&after[2], None).await;
     let late = server.import(&old.post("hall", plain("bob", 10, "forgotten")), &[]).await;
     assert_eq!(lost(&late, "out_of_order"), 1);
-    assert_eq!(bodies(&ann, &hall).await, ["first", "see", "", "@ann new", "live", "forgotten"]);
+    assert_eq!(ann.bodies(&hall).await, ["first", "see", "", "@ann new", "live", "forgotten"]);
     assert_eq!(ann.conversations().await["hall"]["member"]["read_seq"], 6);
     assert_eq!(server.imported_person("bob").await.conversations().await["hall"]["member"]["read_seq"], 4);
 }
@@ -158,7 +153,7 @@ async fn a_run_after_the_finish_shows_nothing_to_a_member_who_left_in_the_source
     assert_eq!(server.import(&later, &[]).await["ledger"]["messages"]["failed"]["members_differ"]["count"], 1);
     let cy = server.imported_person("cy").await;
     let board = cy.conversation("board").await;
-    assert_eq!(bodies(&cy, &board).await, ["shared"]);
+    assert_eq!(cy.bodies(&board).await, ["shared"]);
     assert_eq!(cy.api.delete(&format!("/channels/{board}/members/{}", cy.id)).await.status, 204);
     assert_eq!(server.import(&later, &[]).await["ledger"]["messages"]["imported"], 1);
 }
@@ -180,7 +175,7 @@ async fn conversations_in_use_keep_working_beside_their_history() {
     assert_eq!(lost(&server.import(&export, &["--accept", "username"]).await, "separate_conversation"), 2);
     server.finish_import().await;
     for (path, body) in &requests {
-        assert_eq!(bodies(&ann, open(path, body).await.as_str().unwrap()).await, ["live"]);
+        assert_eq!(ann.bodies(open(path, body).await.as_str().unwrap()).await, ["live"]);
     }
     ann.until_found("old", &["old group", "old direct"]).await;
     bob.until_found("old", &["old group"]).await;
@@ -276,10 +271,10 @@ async fn a_reused_name_does_not_inherit_history() {
     assert_eq!(server.import(&new, &[]).await["ledger"]["messages"]["imported"], 0);
     let successor = server.imported_person("sam-2").await;
     for name in ["plan", "gone", "hall"] {
-        assert_eq!(bodies(&successor, &successor.conversation(name).await).await, ["new"]);
+        assert_eq!(successor.bodies(&successor.conversation(name).await).await, ["new"]);
     }
     let first = server.imported_person("sam").await;
-    assert_eq!(bodies(&first, &first.conversation("plan-1").await).await, ["old plan"]);
+    assert_eq!(first.bodies(&first.conversation("plan-1").await).await, ["old plan"]);
 }
 
 #[tokio::test]
@@ -305,13 +300,13 @@ async fn what_exceeds_a_limit_is_split_or_reported() {
     assert_eq!(server.import(&export, &[]).await["ledger"]["messages"]["imported"], 0);
     let ann = server.imported_person("ann").await;
     let hall = ann.conversation("hall").await;
-    assert_eq!(bodies(&ann, &hall).await.concat(), long);
+    assert_eq!(ann.bodies(&hall).await.concat(), long);
     assert_eq!(
         Vec::from_iter(ann.history(&hall).await.iter().map(|one| one["files"].as_array().map_or(0, Vec::len))),
         [0, 0, 20, 1]
     );
     server.import(&two_people().post("hall", post("ann", 0, "short", json!({"edit_at": OLD_MS + 1}))), &[]).await;
-    assert_eq!(bodies(&ann, &hall).await, ["short", "…", "…", "…"]);
+    assert_eq!(ann.bodies(&hall).await, ["short", "…", "…", "…"]);
 }
 
 #[tokio::test]

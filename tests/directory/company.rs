@@ -116,6 +116,16 @@ impl Corp {
         self.change(entry, &format!("modify\nreplace: {attribute}{value}"));
     }
 
+    /// Adds people, each with a name in the directory, a display name and an email address.
+    pub(crate) fn hire_all(&self, people: impl IntoIterator<Item = [String; 3]>) {
+        let entry = |[uid, name, mail]: [String; 3]| {
+            format!(
+                "dn: uid={uid},ou=people,{ROOT}\nobjectClass: inetOrgPerson\ncn: {name}\nsn: {uid}\nmail: {mail}\nuserPassword: {SECRET}\n\n"
+            )
+        };
+        assert!(self.tool("ldapadd", (&self.admin, SECRET), &people.into_iter().map(entry).collect::<String>()));
+    }
+
     pub(crate) fn hire(&self, uid: &str) {
         let entry = format!("add\nobjectClass: inetOrgPerson\ncn: {uid}\nsn: {uid}\nuserPassword: {SECRET}");
         self.change(&format!("uid={uid},ou=people"), &entry);

@@ -1,7 +1,8 @@
 // An OpenID provider at https://127.0.0.1:PORT, for the client `chat` with the secret `Secret.123`. Its authority is FOLDER/ca.pem.
 // usage: node provider.mjs FOLDER PORT REDIRECT_URI...
 //
-// Whoever types NAME or NAME/ID on its page is that person, all with one mail address. `outsider` is in no group, `zhang.wei` also in `ops`.
+// Whoever types NAME or NAME/ID on its page is that person, all with one mail address. NAME/ID/ADDRESS has another, which is
+// unverified if it ends in `!`. `outsider` is in no group, `zhang.wei` also in `ops`.
 // While there is a file FOLDER/spoil, ID tokens are spoiled in the way that it names. While there is a file FOLDER/imitate, the provider
 // behaves like the product that it names. A client such as `chat-ES512` gets ID tokens with that signature. `joiner` is in 2,000 groups.
 import { execFileSync } from 'node:child_process';
@@ -21,20 +22,22 @@ const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 const client = { client_id: 'chat', client_secret: 'Secret.123', redirect_uris: redirects };
 const many = Array.from({ length: 2000 }, (_, number) => `CN=Project ${number},OU=Groups,DC=corp,DC=test`);
 const GROUPS = { outsider: [], 'zhang.wei': ['staff', 'ops'], joiner: [...many, 'staff'] };
-const names = new Map();
+const [names, addresses] = [new Map(), new Map()];
 
 const provider = new Provider(`https://127.0.0.1:${port}`, {
   clients: [client, ...ALGORITHMS.map((name) => ({ ...client, client_id: `chat-${name}`, id_token_signed_response_alg: name }))],
   enabledJWA: { idTokenSigningAlgValues: ALGORITHMS },
   jwks: { keys: [rsa, ...curves, generateKeyPairSync('ed25519').privateKey].map((key) => key.export({ format: 'jwk' })) },
-  claims: { openid: ['sub'], profile: ['name', 'preferred_username', 'email', 'groups'] },
+  claims: { openid: ['sub'], profile: ['name', 'preferred_username', 'email', 'email_verified', 'groups'] },
   scopes: ['openid', 'groups'],
   features: { devInteractions: { enabled: false } },
   pkce: { required: () => true },
   findAccount(_context, sub) {
     const username = names.get(sub);
     const name = username === 'zhang.wei' ? '张伟' : username;
-    const claims = { sub, name, preferred_username: username, email: 'all@corp.test', groups: GROUPS[username] ?? ['staff'] };
+    const address = addresses.get(sub) ?? 'all@corp.test';
+    const mail = { email: address.replace('!', ''), email_verified: !address.endsWith('!') };
+    const claims = { sub, name, preferred_username: username, ...mail, groups: GROUPS[username] ?? ['staff'] };
     return { accountId: sub, claims: () => claims };
   },
 });
@@ -67,7 +70,8 @@ async function signIn(context) {
     context.body = '<!doctype html><title>Corp</title><form><input name="login" aria-label="Name" autofocus><button>Go</button></form>';
     return;
   }
-  const [name, accountId = name] = context.query.login.split('/');
+  const [name, accountId = name, address] = context.query.login.split('/');
+  addresses.set(accountId, address);
   names.set(accountId, name);
   const { params } = await provider.interactionDetails(context.req, context.res);
   const grant = new provider.Grant({ accountId, clientId: params.client_id });

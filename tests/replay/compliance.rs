@@ -111,7 +111,8 @@ impl Company {
             panic!("refused")
         };
         let accounts = vec![Linking { user, person: "person".into() }];
-        self.run(linked_by, Command::LinkAccounts(LinkAccounts { directory: id.0, accounts })).unwrap();
+        self.run(linked_by, Command::LinkAccounts(LinkAccounts { directory: id.0, accounts, ..Default::default() }))
+            .unwrap();
     }
 
     fn request(&mut self, by: u64) -> u64 {

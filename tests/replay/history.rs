@@ -133,3 +133,30 @@ pub(crate) fn merge_steps(id: u64) -> [(&'static str, Command); 4] {
         (name, command)
     })
 }
+
+/// The steps that apply a later export, with their names in the fixture.
+pub(crate) fn later_steps(channel: u64) -> [(&'static str, Command); 3] {
+    use holdfast::core::chat::history::commands::*;
+    let correction = |seq, body: Option<&str>| Correction { key: seq, root: 0, seq, body: body.map(Into::into) };
+    let messages = vec![correction(1, Some("新")), correction(2, None)];
+    let state =
+        MemberState { user: 9, notify: Some(2), is_favourite: Some(true), is_closed: Some(false), read_seq: Some(1) };
+    let settings = ImportSettings {
+        channel,
+        slow_seconds: Some(30),
+        members_may_reply: Some(true),
+        only_managers_add: true,
+        closed_to_ai: true,
+        keyword_replies: Some(Default::default()),
+    };
+    [
+        ("import_corrections", Action::Corrections(Corrections { channel, messages })),
+        ("import_preferences", Action::Preferences(ImportPreferences { channel, members: vec![state] })),
+        ("import_settings", Action::Settings(settings)),
+    ]
+    .map(|(name, action)| (name, step(action)))
+    .map(|(name, command)| {
+        assert_eq!(command.facts().level, 7, "{name}");
+        (name, command)
+    })
+}

@@ -40,7 +40,11 @@ pub(crate) fn samples(id: u64) -> Vec<Command> {
         })),
         Command::EnterByDirectory(EnterByDirectory { directory: id, person: "7".into(), told: told.clone() }),
         Command::SyncDirectory(SyncDirectory { directory: id, people: vec![Retold { user: id, version: 2, told }] }),
-        Command::LinkAccounts(LinkAccounts { directory: id, accounts: vec![Linking { user: id, person: "7".into() }] }),
+        Command::LinkAccounts(LinkAccounts {
+            directory: id,
+            accounts: vec![Linking { user: id, person: "7".into() }],
+            ..Default::default()
+        }),
         Command::SetFactor(SetFactor { user: id, factor: Some(factor) }),
         Command::UseFactor(UseFactor { step: 300, offset_steps: -2, recovery: Some(secret()) }),
         Command::UpdateFactorRules(UpdateFactorRules { rules: FactorRules { version: 2, roles: vec![4, 5] } }),
@@ -79,6 +83,7 @@ pub(crate) fn command(step: Step, actor: Actor, (user, channel): (u64, u64), vie
         4 => Command::LinkAccounts(LinkAccounts {
             directory,
             accounts: vec![Linking { user, person: person.slice(usize::from(step.a < 60)..) }],
+            ..Default::default()
         }),
         5 => {
             let factor = (step.a > 60).then(|| Factor { secret: Secret::text(SECRET), ..Factor::default() });

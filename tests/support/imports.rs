@@ -38,7 +38,7 @@ impl Mattermost {
         export.line("team", team).channel("hall", "O").channel("board", "P")
     }
 
-    fn line(mut self, kind: &str, record: Value) -> Self {
+    pub(crate) fn line(mut self, kind: &str, record: Value) -> Self {
         self.lines.push(json!({"type": kind, kind: record}));
         self
     }
@@ -96,6 +96,20 @@ impl Mattermost {
     }
 }
 
+/// A message of Slack, so many seconds after [`OLD_MS`].
+pub(crate) fn slack_message(user: &str, second: u64, text: &str, more: Value) -> Value {
+    with(json!({"type": "message", "user": user, "ts": slack_ts(second), "text": text}), more)
+}
+
+pub(crate) fn slack_ts(second: u64) -> String {
+    format!("{}.000100", OLD_MS / 1_000 + second)
+}
+
+/// How many cases of a rule a report has under losses.
+pub(crate) fn lost(report: &Value, rule: &str) -> u64 {
+    report["ledger"]["losses"][rule]["count"].as_u64().unwrap_or(0)
+}
+
 pub(crate) fn zip_of(files: impl IntoIterator<Item = (String, impl AsRef<[u8]>)>) -> NamedTempFile {
     let mut zip = zip::ZipWriter::new(NamedTempFile::new().unwrap());
     for (name, content) in files {
@@ -124,7 +138,10 @@ impl Server {
 
     /// Imports an export after a dry run, which must predict the report.
     pub(crate) async fn import(&self, export: &Mattermost, flags: &[&str]) -> Value {
-        let zip = export.zip();
+        self.import_zip(&export.zip(), flags).await
+    }
+
+    pub(crate) async fn import_zip(&self, zip: &NamedTempFile, flags: &[&str]) -> Value {
         let preview = report(&self.try_import(zip.path(), &[flags, &["--dry-run"]].concat()).await);
         let done = report(&self.try_import(zip.path(), flags).await);
         assert_eq!((&preview["ledger"], &preview["additions"]), (&done["ledger"], &done["additions"]));
@@ -163,6 +180,11 @@ impl Person {
         self.conversations().await[name]["channel"]["id"].as_str().unwrap().to_owned()
     }
 
+    /// The texts of a conversation or thread. That of a deleted message is empty.
+    pub(crate) async fn bodies(&self, stream: &str) -> Vec<String> {
+        self.history(stream).await.iter().map(|message| message["body"].as_str().unwrap().to_owned()).collect()
+    }
+
     /// Waits until a search gives exactly these texts, in this order.
     pub(crate) async fn until_found(&self, query: &str, texts: &[&str]) {
         until(&format!("{query} finds {texts:?}"), async || {
@@ -181,6 +203,20 @@ impl Export {
                 Value::String(id) => *value = names.get(id).unwrap_or(value).clone(),
                 Value::Array(items) => items.iter_mut().for_each(|item| replace(item, names)),
                 Value::Object(fields) => {
+                    for link in fields.get_mut("links").map_or(Vec::new(), |links| {
+                        links
+                            .as_array_mut()
+                            .unwrap()
+                            .iter_mut()
+                            .map(|link| (link["channel"].take(), link["url"].take()))
+                            .collect()
+                    }) {
+                        fields["text"] =
+                            fields["text"].as_str().unwrap().replacen(link.1.as_str().unwrap(), "(link)", 1).into();
+                    }
+                    if let Some(data) = fields.get_mut("data") {
+                        *data = serde_json::from_str(data.as_str().unwrap()).unwrap();
+                    }
                     for (name, field) in fields {
                         replace(field, names);
                         if matches!(name.as_str(), "members" | "people" | "confirmations" | "added_people") {

@@ -12,8 +12,9 @@ use serde_json::{Value, json};
 
 use crate::api::discovery::Counsel;
 use crate::support::files::send_file;
+use crate::support::imports::{Mattermost, post};
 use crate::support::load::{Load, Senders, flood};
-use crate::support::{Answer, Book, Command, Pair, PairOptions, Person, Server, Site, until};
+use crate::support::{Answer, Book, Command, Options, Pair, PairOptions, Person, Server, Site, until};
 use crate::upgrade::day::a_day;
 use crate::upgrade::old_program;
 
@@ -243,4 +244,42 @@ async fn sites_are_upgraded_one_by_one() {
         until("the audit records are there", async || (copies().await["items"].as_array()?.len() == 2).then_some(()))
             .await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_import_that_the_released_version_began_is_continued_and_finished() {
+    let site = Site::default().runs(&released());
+    // Earlier releases cannot import, and must say so.
+    if released_level().await.parse::<u32>().unwrap() < 6 {
+        Command::new(&["import", "--help"]).at(&site).run().await.expect(2);
+        return;
+    }
+    let (mut server, _) = Server::start_set_up(Options { site, ..Options::plain() }).await;
+    let export = |kind| {
+        Mattermost::new()
+            .channel("pay", kind)
+            .user("ann", &["hall", "pay"], json!({}))
+            .post("pay", post("ann", 1, "salaries", json!({})))
+    };
+    let say = |second, text| post("ann", second, text, json!({}));
+    server.import(&export("O").post("hall", say(2, "gone")).post("hall", say(3, "stays")), &[]).await;
+    server.import(&export("P").post("hall", say(2, "gone")).post("hall", say(3, "stays")), &[]).await;
+    server.stop().await;
+    server.change(|options| options.site.launcher.clear());
+    server.start_again().await;
+    let last = export("P").post("hall", say(3, "stays")).post("hall", say(4, "new"));
+    until("the rules are raised", async || {
+        (server.try_import(last.zip().path(), &["--complete"]).await.code == Some(0)).then_some(())
+    })
+    .await;
+    server.finish_import().await;
+    let ann = server.imported_person("ann").await;
+    assert_eq!(ann.bodies(&ann.conversation("hall").await).await, ["", "stays", "new"]);
+    assert_eq!(ann.bodies(&ann.conversation("pay").await).await, ["salaries"]);
+    assert_eq!(
+        ann.api.get("/channels/browse?archived=true").await.expect(200)["items"],
+        json!([]),
+        "the public copy stays closed"
+    );
+    server.stop().await;
 }

@@ -5,9 +5,10 @@ use std::path::Path;
 use super::{Budget, Content, Entry, paths, with_path};
 use crate::ArchiveError;
 
-pub(super) fn list(root: &Path) -> Result<Vec<Entry>, ArchiveError> {
+/// The names begin with `prefix`.
+pub(super) fn list(root: &Path, prefix: &str) -> Result<Vec<Entry>, ArchiveError> {
     let (mut entries, mut budget) = (Vec::new(), Budget::default());
-    let mut pending = vec![(root.to_owned(), String::new())];
+    let mut pending = vec![(root.to_owned(), prefix.to_owned())];
     while let Some((folder, prefix)) = pending.pop() {
         for child in folder.read_dir().map_err(|error| with_path(&folder, &error))? {
             let child = child?;

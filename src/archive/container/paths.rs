@@ -1,6 +1,6 @@
 //! The names of entries: their encoding, normal form and safety.
 
-use encoding_rs::GB18030;
+use encoding_rs::{BIG5, EUC_KR, GB18030, SHIFT_JIS, UTF_8};
 use icu_normalizer::ComposingNormalizerBorrowed;
 
 use crate::ArchiveError;
@@ -63,16 +63,34 @@ pub(super) fn decode_gbk(name: &[u8]) -> Option<String> {
     GB18030.decode_without_bom_handling_and_without_replacement(name).map(Into::into)
 }
 
-/// What Windows makes of a UTF-8 name without the zip format's flag, under the American and the Chinese code page.
+const CP437_UPPER: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
+                           └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
+const CP850_UPPER: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐\
+                           └┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u{ad}±‗¾¶§÷¸°¨·¹³²■\u{a0}";
+
+/// What a name becomes if a zip file stores it without its encoding, or Windows unpacks it under another code page.
 pub(crate) fn misread_names(name: &str) -> Vec<String> {
-    const CP437_UPPER: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
-                               └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
     if name.is_ascii() {
         return Vec::new();
     }
-    let cp437 =
-        |byte: u8| byte.checked_sub(128).and_then(|at| CP437_UPPER.chars().nth(at.into())).unwrap_or(byte.into());
-    decode_gbk(name.as_bytes()).into_iter().chain([name.bytes().map(cp437).collect()]).collect()
+    let in_cp850 = |c: char| {
+        if c.is_ascii() { Some(c as u8) } else { Some(128 + CP850_UPPER.chars().position(|one| one == c)? as u8) }
+    };
+    let encoded = [UTF_8, GB18030, BIG5, SHIFT_JIS, EUC_KR].map(|encoding| encoding.encode(name));
+    let complete = encoded.into_iter().filter(|(_, _, has_errors)| !has_errors).map(|(bytes, ..)| bytes.into_owned());
+    let mut names = Vec::new();
+    for bytes in complete.chain(name.chars().map(in_cp850).collect::<Option<Vec<u8>>>()) {
+        for upper in [CP437_UPPER, CP850_UPPER] {
+            let decode =
+                |byte: &u8| byte.checked_sub(128).and_then(|at| upper.chars().nth(at.into())).unwrap_or((*byte).into());
+            names.push(bytes.iter().map(decode).collect());
+        }
+        // Windows drops or replaces a byte that has no partner.
+        let chinese = GB18030.decode_without_bom_handling(&bytes).0;
+        names.extend(["", "_", "?", "\u{fffd}"].map(|sign| chinese.replace('\u{fffd}', sign)));
+    }
+    names.retain(|misread| !misread.is_ascii());
+    names
 }
 
 /// The folder in which the export starts: the one that contains all JSON files.

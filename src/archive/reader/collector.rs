@@ -1,11 +1,12 @@
 //! What all readers collect: people, channels, files and the ledger. Also reports progress.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io::Read;
 
 use super::records::{self, Layout, Location};
+use super::{ClosedTeam, Deletion};
 use crate::container::WHOLE;
-use crate::model::{Channel, File, Member, Person, PersonKind};
+use crate::model::{Channel, ChannelKind, File, Link, Member, Person, PersonKind};
 use crate::{ArchiveError, Container, Ledger, Tally, limits};
 
 /// The ID of the author of messages that name none. It is not a valid username in Mattermost.
@@ -19,6 +20,9 @@ pub(super) struct Collector<'a> {
     pub(super) ledger: Ledger,
     pub(super) person_index: HashMap<String, usize>,
     pub(super) channel_index: HashMap<String, usize>,
+    pub(super) deletions: HashMap<usize, Vec<Deletion>>,
+    pub(super) link_targets: HashMap<String, Vec<Link>>,
+    pub(super) closed_teams: BTreeMap<String, ClosedTeam>,
     /// For each file of the container: whether it has been read.
     is_read: Vec<bool>,
     progress: &'a mut dyn FnMut(u64, u64) -> bool,
@@ -43,6 +47,9 @@ impl<'a> Collector<'a> {
             ledger: Ledger::default(),
             person_index: HashMap::new(),
             channel_index: HashMap::new(),
+            deletions: HashMap::new(),
+            link_targets: HashMap::new(),
+            closed_teams: BTreeMap::new(),
             is_read: vec![false; container.names().count()],
             progress,
             total_bytes: container.names().filter_map(|name| container.size(name)).sum(),
@@ -178,6 +185,25 @@ impl<'a> Collector<'a> {
         self.channel_index.insert(channel.id.clone(), self.channels.len());
         self.channels.push(channel);
         self.channels.len() - 1
+    }
+
+    /// Makes a public channel private, because only the members of its team could read it.
+    pub(super) fn close_channel(&mut self, index: usize, (id, name): (&str, &str), rule: &'static str) {
+        self.channels[index].kind = ChannelKind::Private;
+        self.ledger.lose(rule, &self.channels[index].id);
+        let new = || ClosedTeam { name: crate::ledger::clip_label(name).to_owned(), rule, channels: Vec::new() };
+        self.closed_teams.entry(id.to_owned()).or_insert_with(new).channels.push(index);
+    }
+
+    /// Notes where the links of a message lead.
+    pub(super) fn note_links(&mut self, links: &mut Vec<Link>) {
+        links.truncate(limits::ARCHIVE_LINKS_PER_MESSAGE_MAX);
+        for link in links.iter() {
+            self.link_targets
+                .entry(link.channel.clone())
+                .or_default()
+                .push(Link { url: String::new(), ..link.clone() });
+        }
     }
 
     /// Appends the team to channel names that several teams use. `teams` has a channel's index and its team's name.

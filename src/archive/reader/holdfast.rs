@@ -3,9 +3,11 @@
 use std::io::Read;
 
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::collector::{Collector, count_malformed};
 use super::content;
+use super::fields::Fields;
 use super::ordering::{Placement, Queue};
 use super::records::{self, Layout, Location};
 use crate::container::paths;
@@ -38,8 +40,8 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<S
         collector.ledger.lose("unsigned_export", MANIFEST);
     }
     collector.read_records(PEOPLE, Layout::Lines, |collector, record, location| {
-        match serde_json::from_slice::<Person>(record) {
-            Ok(mut person) if !person.id.is_empty() => {
+        match parse::<Person>(collector, "person", record) {
+            Some(mut person) if !person.id.is_empty() => {
                 locate_files(collector, &mut person.picture)?;
                 collector.add_person(person, location);
             }
@@ -48,9 +50,12 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<S
         Ok(())
     })?;
     collector.read_records(CHANNELS, Layout::Lines, |collector, record, location| {
-        match serde_json::from_slice::<Channel>(record) {
-            Ok(mut channel) if !channel.id.is_empty() => {
+        match parse::<Channel>(collector, "channel", record) {
+            Some(mut channel) if !channel.id.is_empty() => {
                 locate_files(collector, &mut channel.picture)?;
+                if let Some(replies) = &mut channel.settings.keyword_replies {
+                    replies.sender = collector.refer_to(&replies.sender);
+                }
                 collector.add_channel(channel, location);
             }
             _ => count_malformed(&mut collector.ledger.channels, record, location),
@@ -72,6 +77,18 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<S
         })?;
     }
     Ok(source)
+}
+
+/// Parses a record, and counts its unknown fields.
+fn parse<T: DeserializeOwned>(collector: &mut Collector<'_>, kind: &'static str, record: &[u8]) -> Option<T> {
+    let (mut json, fields) =
+        (serde_json::Deserializer::from_slice(record), Fields { record: kind, redundant: &[], dropped: &[] });
+    let parsed = serde_ignored::deserialize(&mut json, |path| {
+        let path = path.to_string();
+        let names = path.split('.').filter(|name| *name != "?" && name.parse::<usize>().is_err());
+        fields.report_field(&mut collector.ledger, &Vec::from_iter(names).join("."));
+    });
+    parsed.ok().filter(|_| json.end().is_ok())
 }
 
 fn read_source(container: &Container) -> Result<String, ArchiveError> {
@@ -103,7 +120,7 @@ fn read_message(
     let is_valid = |message: &Message| {
         !message.id.is_empty() && message.thread.as_deref() != Some("") && content::is_valid_time(message.created_ms)
     };
-    let Some(mut message) = serde_json::from_slice(record).ok().filter(is_valid) else {
+    let Some(mut message) = parse(collector, "message", record).filter(is_valid) else {
         count_malformed(&mut collector.ledger.messages, record, location);
         return Ok(());
     };
@@ -117,6 +134,16 @@ fn read_message(
         collector.ledger.messages.skip("empty_message", location);
         return Ok(());
     }
+    let evidence = [
+        ("presses", message.presses.len()),
+        ("reports", message.reports.len()),
+        ("report_decisions", message.report_decisions.len()),
+    ];
+    for (field, _) in evidence.into_iter().filter(|(_, count)| *count > 0) {
+        Fields { record: "message", redundant: &[], dropped: &["presses", "reports", "report_decisions"] }
+            .report_field(&mut collector.ledger, field);
+    }
+    collector.note_links(&mut message.links);
     locate_files(collector, &mut message.files)?;
     locate_files(collector, message.transcript.iter_mut().flat_map(|entry| &mut entry.files))?;
     people_of(&mut message).for_each(|person| *person = collector.refer_to(person));

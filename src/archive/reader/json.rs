@@ -1,6 +1,9 @@
 //! Lenient access to a JSON object. Fields are parsed on demand; one that is absent, `null` or of another type is empty.
+//!
+//! An object remembers which fields were asked for, so the report can name all others.
 
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::fmt;
 
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
@@ -8,9 +11,14 @@ use serde_json::value::RawValue;
 
 use crate::limits::ARCHIVE_FIELDS_MAX;
 
-/// The names of an object's fields, and their values as JSON.
 #[derive(Default)]
-pub(super) struct Object<'a>(Vec<(Cow<'a, str>, &'a str)>);
+pub(super) struct Object<'a>(Vec<Field<'a>>);
+
+struct Field<'a> {
+    name: Cow<'a, str>,
+    json: &'a str,
+    is_read: Cell<bool>,
+}
 
 impl<'a> Object<'a> {
     pub(super) fn parse(json: &'a str) -> Option<Self> {
@@ -23,7 +31,14 @@ impl<'a> Object<'a> {
 
     /// A field as JSON.
     pub(super) fn raw(&self, name: &str) -> &'a str {
-        self.0.iter().find(|(key, value)| key == name && *value != "null").map_or("", |(_, value)| value)
+        let found = self.0.iter().find(|field| field.name == name && field.json != "null");
+        found.inspect(|field| field.is_read.set(true)).map_or("", |field| field.json)
+    }
+
+    /// The fields that have a value and were not asked for.
+    pub(super) fn unread(&self) -> impl Iterator<Item = &str> {
+        let has_value = |json: &str| !matches!(json, "null" | "false" | "0" | "\"\"" | "[]" | "{}");
+        self.0.iter().filter(move |field| !field.is_read.get() && has_value(field.json)).map(|field| &*field.name)
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
@@ -122,7 +137,7 @@ impl<'a> Visitor<'a> for Object<'a> {
             if self.0.len() == ARCHIVE_FIELDS_MAX {
                 return Err(Error::custom("too many fields"));
             }
-            self.0.push((parse_text(key.get()), value.get()));
+            self.0.push(Field { name: parse_text(key.get()), json: value.get(), is_read: Cell::new(false) });
         }
         Ok(self)
     }

@@ -4,6 +4,7 @@
 
 mod collector;
 mod content;
+mod fields;
 mod holdfast;
 mod json;
 mod mattermost;
@@ -14,7 +15,7 @@ mod sorter;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
@@ -23,7 +24,7 @@ use utoipa::ToSchema;
 use self::collector::Collector;
 pub use self::ordering::Messages;
 use self::ordering::{MessageFile, Queue};
-use crate::model::{Channel, Message, Person};
+use crate::model::{Channel, Link, Message, Person};
 use crate::{ArchiveError, Container, Ledger};
 
 /// The program that wrote an archive.
@@ -59,7 +60,33 @@ pub struct Archive {
     pub newest_ms: u64,
     /// The input, and what reading dropped. Nothing is counted as imported yet.
     pub ledger: Ledger,
+    /// The messages that the archive states to be deleted, by the index of their channel.
+    pub deletions: HashMap<usize, Vec<Deletion>>,
+    /// The messages that other messages link to, by the ID of their channel. Their URLs are empty.
+    pub link_targets: HashMap<String, Vec<Link>>,
+    /// The teams whose public channels are delivered as private ones, by ID.
+    pub closed_teams: BTreeMap<String, ClosedTeam>,
     messages: MessageFile,
+}
+
+/// A message that was deleted in the source.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Deletion {
+    /// Its ID.
+    pub id: String,
+    /// For a reply: the ID of its root.
+    pub thread: Option<String>,
+}
+
+/// A Mattermost team or a Slack workspace that not every user may join.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClosedTeam {
+    /// Its display name.
+    pub name: String,
+    /// The rule under which the ledger counts its channels.
+    pub rule: &'static str,
+    /// The indexes of its public channels.
+    pub channels: Vec<usize>,
 }
 
 /// A message of an archive.
@@ -94,8 +121,20 @@ impl Archive {
             collector.count_unused_files();
         }
         collector.report_done()?;
-        let Collector { people, channels, placeholders, ledger, .. } = collector;
-        Ok(Self { format, source, people, channels, placeholders, newest_ms, ledger, messages })
+        let Collector { people, channels, placeholders, ledger, deletions, link_targets, closed_teams, .. } = collector;
+        Ok(Self {
+            format,
+            source,
+            people,
+            channels,
+            placeholders,
+            newest_ms,
+            ledger,
+            deletions,
+            link_targets,
+            closed_teams,
+            messages,
+        })
     }
 
     /// The number of items of `channels[channel]`, including placeholders.

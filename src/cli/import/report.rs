@@ -6,7 +6,7 @@ use holdfast_archive::{Finding, Ledger, Tally};
 use holdfast_base::ops::disk::size_text;
 use holdfast_transfer::import::{
     AccountMatch, HistoryImportJob, HistoryImportReport, HistoryImportStatus, ImportTask, JobState, MatchDecision,
-    MatchReason,
+    MatchReason, Team,
 };
 
 use crate::cli::output::{counted, table};
@@ -76,10 +76,11 @@ pub(super) fn report(report: &HistoryImportReport) -> String {
     let zone = if report.zone.is_empty() { String::new() } else { format!(" Zone: {}.", report.zone) };
     let mut text = format!("{title}. Format: {:?}.{zone}\n{}", report.format, ledger(&report.ledger));
     text += &format!(
-        "\nNew accounts: {}. Replies: {}. Updated messages: {}. Reactions: {}. Pins: {}. Files: {}, {}.\n",
+        "\nNew accounts: {}. Replies: {}. Updated messages: {}. Deleted messages: {}. Reactions: {}. Pins: {}. Files: {}, {}.\n",
         added.accounts,
         added.replies,
         added.updated_messages,
+        added.removed_messages,
         added.reactions,
         added.pins,
         added.files,
@@ -92,6 +93,10 @@ pub(super) fn report(report: &HistoryImportReport) -> String {
             "Needs about {disk} of disk space on each node ({free} free here), and about {memory} of memory.\n"
         );
     }
+    if report.ledger.losses.contains_key("missing_in_export") {
+        text += "This export lacks messages of an earlier one. If it has everything, --complete deletes them here.\n";
+    }
+    text += &teams(&report.closed_teams);
     text += &matches(report);
     text.extend(report.obstacle().map(|obstacle| format!("\nThe import cannot start: {}\n", obstacle.detail())));
     text
@@ -128,7 +133,28 @@ fn ledger(ledger: &Ledger) -> String {
     } else {
         "MOVING.md in the manual explains the rules; --json has more examples.\n"
     };
-    titled(["RECORDS", "INPUT", "IMPORTED", "SKIPPED", "FAILED"], tallies.iter().map(counts)) + &findings + note
+    let fields = [("dropped", &ledger.dropped_fields), ("unknown", &ledger.unknown_fields)].into_iter().flat_map(
+        |(kind, all)| all.iter().map(move |(name, count)| [name.clone(), kind.to_owned(), count.to_string()]),
+    );
+    let fields = titled(["FIELD", "NOT IMPORTED", "RECORDS"], fields);
+    titled(["RECORDS", "INPUT", "IMPORTED", "SKIPPED", "FAILED"], tallies.iter().map(counts))
+        + &findings
+        + note
+        + &fields
+}
+
+fn teams(teams: &[Team]) -> String {
+    let row = |team: &Team| {
+        [
+            team.id.clone(),
+            team.name.clone(),
+            team.channels.to_string(),
+            if team.is_public { "public" } else { "private" }.to_owned(),
+        ]
+    };
+    let hint = "With --public-team TEAM, everyone but guests can read that team's public channels.\n";
+    titled(["CLOSED TEAM", "NAME", "PUBLIC CHANNELS", "BECOME"], teams.iter().map(row))
+        + if teams.iter().all(|team| team.is_public) { "" } else { hint }
 }
 
 fn matches(report: &HistoryImportReport) -> String {
@@ -140,6 +166,7 @@ fn matches(report: &HistoryImportReport) -> String {
             MatchReason::DifferentEmail => "different-email",
             MatchReason::Messages => "messages",
             MatchReason::Deactivated => "deactivated",
+            MatchReason::SharedEmail => "shared-email",
             MatchReason::Manual => "manual",
         };
         [

@@ -55,7 +55,9 @@ pub(super) fn upload(client: &AdminClient, path: &Path) -> Result<String, CliErr
 
 /// Writes the archive as one file, with the same bytes each time.
 fn write(path: &Path, container: &mut Container, mut out: impl Write) -> io::Result<()> {
-    if path.is_dir() {
+    let has_files_beside =
+        path.extension().is_some_and(|extension| extension == "jsonl") && container.names().count() > 1;
+    if path.is_dir() || has_files_beside {
         let mut zip = zip::ZipWriter::new_stream(&mut out);
         let options = SimpleFileOptions::DEFAULT.compression_method(zip::CompressionMethod::Stored).large_file(true);
         for name in Vec::from_iter(container.names().map(str::to_owned)) {

@@ -217,8 +217,9 @@ fn problem(problem: &Value) -> String {
 }
 
 /// What each code says, and what to do.
-const SENTENCES: &[(&str, &str)] = &[
+pub(in crate::cli) const SENTENCES: &[(&str, &str)] = &[
     ("username_taken", "this username is taken; remove the line or choose another name"),
+    ("email_taken", "an imported account has this email address; use its username"),
     ("username_twice", "duplicate username"),
     ("username_missing", "the username is missing; add a column for it"),
     ("invalid_username", "a username may contain letters, digits, dots, underscores or hyphens only"),

@@ -12,7 +12,7 @@ use super::channels::{self, Joining};
 use super::users::{self, Creation};
 use super::{Context, Reply, Ruled, cards, directories, pictures, sessions, welcome};
 use crate::audit::{self, Act};
-use crate::command::{EnterByDirectory, LinkAccounts, Linking, NewUser, SyncDirectory};
+use crate::command::{EnterByDirectory, LinkAccounts, LinkPurpose, Linking, NewUser, Renaming, SyncDirectory};
 use crate::event::Event;
 use crate::ids::{ChannelId, SessionId, UserId};
 use crate::keys::{Key, name_hash};
@@ -44,6 +44,31 @@ pub fn directory_of(view: &(impl View + ?Sized), user: UserId) -> Result<Option<
 /// Whether somebody signs in on the page of an OpenID provider.
 pub fn is_of_provider(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
     Ok(directory_of(view, user)?.is_some_and(|directory| directory.is_provider()))
+}
+
+/// Whether every way to sign in to an LDAP directory's account is a provider that checks a second factor.
+pub fn has_factor_at_provider(view: &(impl View + ?Sized), user: UserId) -> Result<bool, ViewError> {
+    let Some(link) = of(view, user)? else { return Ok(false) };
+    let providers = directories::providers_of(view, link.directory)?;
+    Ok(providers.iter().any(|one| one.passwords_off)
+        && providers.iter().all(|one| one.checks_second_factor)
+        && view.get(&Key::Duty(user))?.is_none())
+}
+
+/// The person of a link that reserves an account for whoever first signs in at a provider with an email address. No subject has this form.
+#[must_use]
+pub fn reservation(address_hash: u64) -> bytes::Bytes {
+    format!("{RESERVED}{address_hash:016x}").into()
+}
+
+const RESERVED: &str = "mailto:";
+
+impl Link {
+    /// Whether it is a [`reservation`].
+    #[must_use]
+    pub fn is_reservation(&self) -> bool {
+        self.person.len() == RESERVED.len() + 16 && self.person.starts_with(RESERVED.as_bytes())
+    }
 }
 
 /// All accounts of a directory.
@@ -199,15 +224,26 @@ pub(crate) fn forget(ctx: &mut Context<'_>, user: UserId) -> Ruled<Option<Arc<Li
 
 /// Gives accounts to people of a directory, or takes them back. Their passwords are gone.
 pub(crate) fn link(ctx: &mut Context<'_>, command: &LinkAccounts) -> Ruled<Reply> {
-    let acting = ctx.require_admin()?;
+    let is_first_sign_in = command.purpose() == LinkPurpose::FirstSignIn;
+    let acting = if is_first_sign_in { require_node(ctx).map(|()| Role::Owner)? } else { ctx.require_admin()? };
     let directory = directories::one(&ctx.changes, command.directory)?.id;
+    command.renamed.iter().try_for_each(|renaming| rename(ctx, acting, renaming))?;
+    if command.accounts.is_empty() && !command.renamed.is_empty() {
+        return Ok(Reply::Done);
+    }
     let mut names = Vec::new();
     for Linking { user: id, person } in &command.accounts {
         let row = user(ctx, UserId(*id))?;
         users::require_owner_for(acting, &[row.role()])?;
         names.push(row.username.clone());
         let before = forget(ctx, UserId(*id))?;
+        if is_first_sign_in && !before.as_ref().is_some_and(|link| link.is_reservation()) {
+            return Err(RefusalCode::PersonLinked.into());
+        }
         if person.is_empty() {
+            if let Some(link) = before.filter(|_| command.purpose() == LinkPurpose::Undo) {
+                undo(ctx, &row, &link)?;
+            }
             continue;
         }
         super::apps::require_unmanaged(ctx, *id)?;
@@ -232,7 +268,43 @@ pub(crate) fn link(ctx: &mut Context<'_>, command: &LinkAccounts) -> Ruled<Reply
     }
     let is_back = command.accounts.iter().all(|one| one.person.is_empty());
     let action = if is_back { "directory.unlink" } else { "directory.link" };
-    let after = Some(serde_json::json!({ "usernames": names }));
-    ctx.audit(Act { action, kind: "directory", target: directory, before: None, after });
+    let ids = || command.accounts.iter().map(|one| one.user.to_string()).collect();
+    let ids = crate::machine::has_fifth_rules(&ctx.changes)?.then(ids);
+    let after = audit::with_field(serde_json::json!({ "usernames": names }), "user_ids", ids);
+    ctx.audit(Act { action, kind: "directory", target: directory, before: None, after: Some(after) });
     Ok(Reply::Done)
+}
+
+fn rename(ctx: &mut Context<'_>, acting: Role, Renaming { user: id, username }: &Renaming) -> Ruled<()> {
+    let (old, key) = (user(ctx, UserId(*id))?, Key::Username(name_hash(username)));
+    users::require_owner_for(acting, &[old.role()])?;
+    if ctx.changes.get(&key)?.is_some() {
+        return Err(RefusalCode::UsernameTaken.into());
+    }
+    ctx.changes.delete(Key::Username(name_hash(&old.username)))?;
+    ctx.changes.put(key, rows::Reference { id: *id })?;
+    let new = rows::User { username: username.clone(), ..(*old).clone() };
+    let (before, after) = (Some(audit::user(&old)), Some(audit::user(&new)));
+    ctx.audit(Act { action: "user.update", kind: "user", target: *id, before, after });
+    store(ctx, new)
+}
+
+/// Leaves the wrong person no way to the account or its notifications, and the right one none of the wrong person's rights.
+fn undo(ctx: &mut Context<'_>, row: &rows::User, link: &Link) -> Ruled<()> {
+    let (id, nothing) = (UserId(row.id), Told::default());
+    sessions::end_all(ctx, id, SessionId(0))?;
+    cards::follow_directory(ctx, id, &link.told, &nothing)?;
+    follow_channels(ctx, id, (link, &nothing))?;
+    if ctx.changes.get(&Key::Factor(id))?.is_some() {
+        ctx.changes.delete(Key::Factor(id))?;
+    }
+    if let Some(wishes) = ctx.changes.row::<rows::NoticeWishes>(Key::NoticeWishes(id))? {
+        ctx.changes
+            .put(Key::NoticeWishes(id), rows::NoticeWishes { mail_address: String::new(), ..(*wishes).clone() })?;
+    }
+    let mut new = rows::User { disabled: row.disabled && !link.shut_out, ..row.clone() };
+    if row.role() == link.told.role() {
+        new.set_role(row.role().min(Role::Member));
+    }
+    store(ctx, new)
 }

@@ -57,7 +57,18 @@ impl Reach {
             Self::UpdatedTarget => record.target == user.id && (differs("role") || differs("disabled")),
             Self::Imported => record.at_ms == user.created_ms,
             // An account of a removed directory has neither link nor password, but may have a session.
-            Self::Directory => link.map_or(user.password_hash.is_empty(), |link| link.directory == record.target),
+            Self::Directory => link.map_or(user.password_hash.is_empty(), |link| {
+                let source = field(&record.after, "accounts").unwrap_or_default();
+                link.directory == record.target
+                    || source.get("directory_id").and_then(Value::as_str) == Some(&link.directory.to_string())
+            }),
+            // The directory may have renamed the account since.
+            Self::Listed
+                if field(&record.after, "user_ids")
+                    .is_some_and(|ids| ids.as_array().is_some_and(|ids| ids.contains(&user.id.to_string().into()))) =>
+            {
+                true
+            }
             Self::Listed => match field(&record.after, "usernames") {
                 Some(Value::Array(names)) => names.iter().any(|name| name.as_str() == Some(user.username.as_str())),
                 _ => true,

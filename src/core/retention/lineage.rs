@@ -131,7 +131,7 @@ pub(super) fn observe(ctx: &mut Context<'_>, before: &dyn View, command: &Comman
 pub(super) fn unlinked_archives(view: &dyn View) -> Read<Vec<(u64, u64)>> {
     let mut found = Vec::new();
     for link in scan::by_id::<ImportedChannel>(view, Key::ImportedChannel) {
-        let ImportedChannel { channel, is_separate } = *link?.1;
+        let ImportedChannel { channel, is_separate, .. } = *link?.1;
         if is_separate
             && of(view, ChannelId(channel))?.continues.is_empty()
             && let Some(row) = view.row::<Channel>(Key::Channel(ChannelId(channel)))?

@@ -119,6 +119,7 @@ pub(super) fn person(settings: &DirectorySettings, entry: &Entry) -> Person {
         name: entry.text(&settings.username_attribute).to_owned(),
         display_name: shown.unwrap_or(entry.text("cn")).to_owned(),
         mail: entry.text(&settings.mail_attribute).to_owned(),
+        is_mail_unverified: false,
         title: entry.text("title").to_owned(),
         department: department.unwrap_or_default().to_owned(),
         phone: entry.text("telephoneNumber").to_owned(),

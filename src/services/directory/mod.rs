@@ -4,12 +4,16 @@
 //! - A directory that is sick disables nobody, and keeps no local account out.
 //! - Nothing is ever written to one.
 
+mod accounts;
 mod cluster;
 mod dn;
 mod id_token;
 mod ldap;
+pub mod linking;
 mod lockout;
+mod matching;
 mod moved_groups;
+pub mod pairs;
 mod people;
 mod plan;
 pub mod preview;

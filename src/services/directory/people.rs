@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::dn;
+use crate::identity::Doubt;
 use crate::limits::{CARD_TEXT_CHARS_MAX, DIRECTORY_LINK_EXTRA_BYTES_MAX, DISPLAY_NAME_CHARS_MAX, USERNAME_CHARS_MAX};
 
 /// Somebody of a directory.
@@ -24,6 +25,8 @@ pub struct Person {
     /// The name that others see.
     pub display_name: String,
     pub(super) mail: String,
+    /// The provider says that it has not verified the address.
+    pub(super) is_mail_unverified: bool,
     pub(super) title: String,
     pub(super) department: String,
     pub(super) phone: String,
@@ -40,11 +43,23 @@ pub struct Candidate {
     /// The sign-in name in the directory; of an OpenID provider the subject.
     pub(crate) person: String,
     /// What the directory calls the person.
-    display_name: String,
+    pub(super) display_name: String,
     /// The sign-in name of the account.
     pub(crate) account: String,
     /// What the account is called.
-    account_display_name: String,
+    pub(super) account_display_name: String,
+    /// The username that the directory gives the person.
+    #[serde(default)]
+    pub(super) username: String,
+    /// The person's email address in the directory.
+    #[serde(default)]
+    pub(super) email: String,
+    /// The account's, if it has one for notifications.
+    #[serde(default)]
+    pub(super) account_email: String,
+    /// What speaks against the link.
+    #[serde(default)]
+    pub(super) doubt: Option<Doubt>,
 }
 
 impl Person {
@@ -102,6 +117,10 @@ impl Person {
             display_name: self.display_name.clone(),
             account: account.username.clone(),
             account_display_name: account.display_name.clone(),
+            username: self.username().unwrap_or_default(),
+            email: self.mail.clone(),
+            account_email: String::new(),
+            doubt: None,
         }
     }
 }

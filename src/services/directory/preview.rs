@@ -4,19 +4,20 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use axum::http::StatusCode;
 use holdfast_core::chat::links;
 use holdfast_core::command::Linking;
 use holdfast_core::ids::UserId;
-use holdfast_core::refusal::{Refusal, RefusalCode};
-use holdfast_core::rows::{self, Directory, Role, Told};
+use holdfast_core::rows::{Directory, Role, Told};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::ldap::{Group, Purpose, Reading};
+use super::linking::Wanted;
+use super::matching::Matcher;
+use super::pairs::Pair;
 use super::people::comparable;
 use super::plan::{Known, plan};
-use super::{Candidate, Cause, Directories, Person, Trouble, Warning, provider, provider_check, sign_in};
+use super::{Candidate, Cause, Directories, Person, Trouble, Warning, provider_check, sign_in};
 use crate::actions::ApiError;
 use crate::limits;
 
@@ -76,6 +77,7 @@ struct LeftOut {
 #[serde(rename_all = "snake_case")]
 enum Reason {
     NameTaken,
+    EmailTaken,
     NameTwice,
     NoName,
     NoId,
@@ -87,17 +89,23 @@ enum Reason {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LinkPair {
-    /// The sign-in name in the directory; of an OpenID provider the subject.
+    /// The sign-in name or email address in the directory; of an OpenID provider the subject.
     person: String,
-    /// The sign-in name of the account.
+    /// The sign-in name of the account; empty: the person gets a new one.
     account: String,
+}
+
+impl From<LinkPair> for Pair {
+    fn from(LinkPair { person, account }: LinkPair) -> Self {
+        Self { line: 0, person: person.trim().to_owned(), is_email: false, account: account.trim().to_owned() }
+    }
 }
 
 /// What becomes of somebody.
 enum Fate {
     In(Told),
     /// An ordinary local account has the name.
-    Linkable(Arc<rows::User>),
+    Linkable(Candidate),
     Out(Reason),
 }
 
@@ -117,6 +125,7 @@ impl Directories {
         let told: Vec<_> = people.iter().map(|person| person.told(&settings)).collect();
         let mut bearers: HashMap<String, usize> = HashMap::new();
         told.iter().flatten().for_each(|told| *bearers.entry(told.username.clone()).or_default() += 1);
+        let matcher = Matcher::new(self, directory, people)?;
         let fate = |person: &Person, told: Option<Told>| -> Result<Fate, ApiError> {
             Ok(match told {
                 _ if person.disabled => Fate::Out(Reason::Disabled),
@@ -125,13 +134,13 @@ impl Directories {
                 None => Fate::Out(Reason::NoName),
                 Some(told) if links::account(view, directory.id, &person.id)?.is_some() => Fate::In(told),
                 Some(told) if bearers[&told.username] > 1 => Fate::Out(Reason::NameTwice),
-                Some(told) => match self.names.find(view, &told.username)? {
-                    None => Fate::In(told),
-                    Some(user) if matches!(user.role(), Role::Bot | Role::Admin | Role::Owner) => {
-                        Fate::Out(Reason::NameTaken)
+                Some(told) => match matcher.find(person)? {
+                    Some(found) if found.by_name && found.doubt.is_none() => {
+                        Fate::Linkable(matcher.candidate((person, &person.name), &found.account, None)?)
                     }
-                    Some(user) if links::of(view, UserId(user.id))?.is_some() => Fate::Out(Reason::NameTaken),
-                    Some(user) => Fate::Linkable(user),
+                    _ if self.names.is_taken(view, &told.username)? => Fate::Out(Reason::NameTaken),
+                    Some(found) if found.is_attested => Fate::Out(Reason::EmailTaken),
+                    _ => Fate::In(told),
                 },
             })
         };
@@ -193,7 +202,7 @@ impl Directories {
                     });
                 }
                 Fate::In(_) => {}
-                Fate::Linkable(user) => test.links.push(person.beside(&person.name, &user)),
+                Fate::Linkable(candidate) => test.links.push(candidate),
                 Fate::Out(reason) => {
                     let name = if person.name.is_empty() { &person.display_name } else { &person.name };
                     test.left_out.push(LeftOut { person: name.clone(), reason });
@@ -224,35 +233,9 @@ impl Directories {
         directory: Arc<Directory>,
         pairs: Option<Vec<LinkPair>>,
     ) -> Result<Vec<(Linking, Candidate)>, ApiError> {
-        let people: Vec<Person> = if directory.is_provider() {
-            let subjects: BTreeSet<&str> = pairs.iter().flatten().map(|pair| pair.person.trim()).collect();
-            subjects.into_iter().map(|subject| provider::subject(&directory, subject)).collect()
-        } else {
-            self.read(&directory, Purpose::Sync).await?.1.map_err(Trouble::explained)?.people
-        };
-        let link = |person: &Person, user: &rows::User| {
-            (Linking { user: user.id, person: person.id.clone() }, person.beside(&person.name, user))
-        };
-        self.aside(move |this| {
-            let Some(pairs) = pairs else {
-                let linkable =
-                    |(person, fate)| if let Fate::Linkable(user) = fate { Some(link(person, &user)) } else { None };
-                return Ok(this.fates(&directory, &people)?.into_iter().filter_map(linkable).collect());
-            };
-            let mut named: HashMap<String, Vec<&Person>> = HashMap::new();
-            for person in people.iter().filter(|person| !person.id.is_empty()) {
-                named.entry(person.name.to_lowercase()).or_default().push(person);
-            }
-            let one = |pair: &LinkPair| {
-                let Some([person]) = named.get(&pair.person.trim().to_lowercase()).map(Vec::as_slice) else {
-                    let title = "No directory user has this name, or several do.";
-                    return Err(ApiError::new(StatusCode::NOT_FOUND, "person_not_found", title));
-                };
-                let user = this.names.find(this.node.projection(), &pair.account)?;
-                Ok(link(person, &*user.ok_or(Refusal::from(RefusalCode::UserNotFound))?))
-            };
-            pairs.iter().map(one).collect()
-        })
-        .await
+        let wanted = pairs
+            .map_or(Wanted::ByName, |pairs| Wanted::Pairs(pairs.into_iter().map(Pair::from).collect(), Role::Owner));
+        let plan = self.plan_links(directory, wanted).await?;
+        plan.problems.first().map_or(Ok(plan.links), |problem| Err(problem.error()))
     }
 }

@@ -50,6 +50,8 @@ pub struct ProviderLogin {
     redirect_uri: String,
     /// What the device calls itself.
     pub device: Option<String>,
+    /// After `second_factor_required`, begin again and add what the app shows, or a recovery code.
+    pub second_factor: Option<String>,
 }
 
 /// Somebody of whom only the subject is known.
@@ -132,6 +134,18 @@ pub(super) fn username_claims(settings: &DirectorySettings) -> Vec<&str> {
     }
 }
 
+/// Whether a claim is the email address, and the provider says that it has not verified that. Some send the flag as text.
+fn is_unverified(claims: &Value, name: &str) -> bool {
+    name == "email" && (claims["email_verified"] == false || claims["email_verified"] == "false")
+}
+
+/// A claim's value, and the same without its domain if that is listed: `anna@OTHER.TEST` is not `anna`.
+fn spellings<'a>(value: &'a str, domains: &[String]) -> Vec<&'a str> {
+    let split = value.rsplit_once('@').or_else(|| value.split_once('\\').map(|(domain, name)| (name, domain)));
+    let bare = split.filter(|(name, domain)| !name.is_empty() && domains.contains(&domain.to_lowercase()));
+    [value].into_iter().chain(bare.map(|(name, _)| name)).collect()
+}
+
 fn person(directory: &Directory, claims: &Value) -> Person {
     let settings = &directory.settings;
     let text = |name: &str| claim(claims, name).as_str().unwrap_or_default();
@@ -146,12 +160,13 @@ fn person(directory: &Directory, claims: &Value) -> Person {
         name: name.unwrap_or_default().to_owned(),
         display_name: text(&settings.display_name_attribute).to_owned(),
         mail: text(&settings.mail_attribute).to_owned(),
+        is_mail_unverified: is_unverified(claims, &settings.mail_attribute),
         groups: groups.iter().filter_map(Value::as_str).map(Into::into).collect(),
         ..subject(directory, text("sub"))
     }
 }
 
-fn refused(why: &str) -> ApiError {
+pub(super) fn refused(why: &str) -> ApiError {
     tracing::info!(why, "a sign-in by an OpenID provider is refused");
     ApiError::new(StatusCode::FORBIDDEN, "provider_refused", "The sign-in was not confirmed. Try again.")
         .with_detail(why)
@@ -186,12 +201,33 @@ impl Directories {
         Ok(ProviderStart { url: url.into(), state, nonce, verifier })
     }
 
+    /// Whether Holdfast must ask for its own code after a sign-in at a provider.
+    pub fn leaves_second_factor(&self, login: &ProviderLogin, user: UserId) -> Result<bool, ApiError> {
+        let source = self.provider(login.provider_id)?.settings.accounts.clone();
+        let is_own = holdfast_core::chat::links::is_of_provider(self.node.projection(), user)?;
+        Ok(!is_own && source.is_some_and(|source| !source.checks_second_factor))
+    }
+
     /// The account of whoever came back from a provider.
     pub async fn finish(&self, login: &ProviderLogin) -> Result<UserId, ApiError> {
         let directory = self.provider(login.provider_id)?;
         let asked = async { claims(&Provider::discover(&directory).await?, login).await };
         let claims = self.watch(directory.id).visit().await?.run(asked.boxed()).await?.map_err(refused)?;
         let person = person(&directory, &claims);
+        // An account that the provider made before keeps working until it is moved to the directory.
+        let view = self.node.projection();
+        if let Some(source) = &directory.settings.accounts
+            && holdfast_core::chat::links::account(view, directory.id, &person.id)?.is_none()
+        {
+            let value = claim(&claims, &source.claim).as_str().unwrap_or_default().trim();
+            if value.is_empty() || is_unverified(&claims, &source.claim) {
+                return Err(refused(&format!("the provider gives no verified value in the claim {}", source.claim)));
+            }
+            if !person.is_allowed(&directory.settings) {
+                return Err(super::trouble::Denial::NotAllowed.into());
+            }
+            return self.account_by_value(source, &spellings(value, &directory.settings.domains)).await;
+        }
         if person.username().is_none() {
             return Err(refused(&format!(
                 "the provider gives no name in the claim {}",

@@ -66,6 +66,17 @@ pub fn complete(mut said: DirectorySettings) -> Result<DirectorySettings, ApiErr
     if said.domains.is_empty() {
         said.domains = dn::domains(&said.base);
     }
+    if let Some(source) = &mut said.accounts {
+        source.claim =
+            Some(source.claim.trim()).filter(|claim| !claim.is_empty()).unwrap_or("preferred_username").to_owned();
+        source.attribute = source.attribute.trim().to_owned();
+        let is_short = source.claim.len().max(source.attribute.len()) <= DIRECTORY_TEXT_BYTES_MAX;
+        require(
+            !is_ldap && is_short && is_attribute(&source.attribute),
+            "accounts",
+            "an OpenID provider, a claim and the name of an attribute",
+        )?;
+    }
     let channels = said.groups.iter().map(|rule| rule.channel_ids.len()).sum::<usize>();
     require(said.groups.len().max(channels) <= DIRECTORY_RULES_MAX, "groups", "at most 200 groups and 200 channels")?;
     for rule in &mut said.groups {
@@ -86,6 +97,10 @@ pub fn complete(mut said: DirectorySettings) -> Result<DirectorySettings, ApiErr
         require(*number <= most, field, &format!("1 to {most}"))?;
     }
     Ok(said)
+}
+
+fn is_attribute(text: &str) -> bool {
+    text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ';'))
 }
 
 fn servers(said: &mut DirectorySettings) -> Result<(), ApiError> {
@@ -135,10 +150,7 @@ fn texts(said: &mut DirectorySettings, usual: &DirectorySettings) -> Result<(), 
             Some("base" | "group") => {
                 require(text.contains('='), field, "a whole name such as ou=people,dc=corp,dc=example")?
             }
-            Some("attribute") => {
-                let is_name = text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ';'));
-                require(is_name, field, "the name of an attribute")?;
-            }
+            Some("attribute") => require(is_attribute(text), field, "the name of an attribute")?,
             Some("filter") => {
                 if !text.starts_with('(') {
                     *text = format!("({text})");

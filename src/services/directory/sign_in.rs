@@ -7,9 +7,10 @@ use std::sync::Arc;
 use futures_util::FutureExt as _;
 use futures_util::future::join_all;
 use holdfast_base::clock::now_ms;
-use holdfast_core::chat::directories;
+use holdfast_core::chat::{directories, links};
 use holdfast_core::ids::UserId;
-use holdfast_core::rows::{Directory, DirectoryKind, DirectorySettings, Link};
+use holdfast_core::rows::{AccountSource, Directory, DirectoryKind, DirectorySettings, Link};
+use holdfast_core::security::duties;
 use ldap3::LdapResult;
 
 use super::lockout::Lockout;
@@ -85,6 +86,13 @@ impl Directories {
         let typed = holdfast_base::input::half_width(typed).trim().to_owned();
         let mut all = directories::all(self.node.projection())?;
         all.retain(|one| !one.is_provider() && link.is_none_or(|link| link.directory == one.id));
+        let view = self.node.projection();
+        let holder = link.map(|link| links::account(view, link.directory, &link.person)).transpose()?.flatten();
+        if holder.map(|user| duties::of(view, user)).transpose()?.flatten().is_none() {
+            for directory in std::mem::take(&mut all) {
+                all.extend((!directories::has_passwords_off(view, directory.id)?).then_some(directory));
+            }
+        }
         let Some(first) = all.first().filter(|_| (1..=limits::USERNAME_BYTES_TYPED_MAX).contains(&typed.len())) else {
             return Ok(None);
         };
@@ -131,6 +139,37 @@ impl Directories {
         Ok(found.pop().map(|entry| Found { directory, visit, wire, entry, is_one_of_several }))
     }
 
+    /// The account of the one enabled person who has one of these values. A provider has vouched for them.
+    pub(super) async fn account_by_value(&self, source: &AccountSource, values: &[&str]) -> Result<UserId, ApiError> {
+        let directory = directories::one(self.node.projection(), source.directory_id)?;
+        let settings = &directory.settings;
+        let attribute = if source.attribute.is_empty() { &settings.username_attribute } else { &source.attribute };
+        let terms: String = values.iter().map(|value| dn::equal(attribute, value.as_bytes())).collect();
+        let search = async {
+            let (mut wire, mut people) =
+                (Wire::open(&directory, limits::DIRECTORY_SIGN_IN_BYTES_MAX).await?, Vec::new());
+            for entry in look_up(&mut wire, settings, &terms).await? {
+                people.push(read_person(&mut wire, settings, &entry).await?);
+            }
+            Ok(people)
+        };
+        let people = self.watch(directory.id).visit().await?.run(search.boxed()).await?;
+        let person = match Vec::from_iter(people.iter().filter(|person| !person.disabled))[..] {
+            [person] => person.clone(),
+            [] => return Err(if people.is_empty() { Denial::NotAllowed } else { Denial::Disabled }.into()),
+            _ => return Err(super::provider::refused("several users of the directory have the value of the claim")),
+        };
+        // Only a password shows that such a person is enabled again.
+        let link = links::account(self.node.projection(), directory.id, &person.id)?
+            .map(|user| links::of(self.node.projection(), user));
+        if person.is_status_hidden && link.transpose()?.flatten().is_some_and(|link| link.told.out) {
+            return Err(Denial::Disabled.into());
+        }
+        let name = person.name.clone();
+        let user = self.account(&directory, person, &name).await?;
+        duties::of(self.node.projection(), user)?.map_or(Ok(user), |_| Err(Denial::NotAllowed.into()))
+    }
+
     /// The account of somebody, if this is the password.
     pub async fn prove(&self, found: Found, password: &str) -> Result<UserId, ApiError> {
         let Found { directory, visit, wire, entry, .. } = found;
@@ -141,6 +180,12 @@ impl Directories {
     }
 }
 
+async fn read_person(wire: &mut Wire, settings: &DirectorySettings, entry: &Entry) -> Result<Person, Trouble> {
+    let mut person = Person { groups: ldap::groups_of(wire, settings, entry).await?, ..ldap::person(settings, entry) };
+    ldap::mark_disabled(wire, settings, &entry.dn, std::slice::from_mut(&mut person)).await?;
+    Ok(person)
+}
+
 async fn bind(
     mut wire: Wire,
     (settings, watch): (&DirectorySettings, &Watch),
@@ -148,9 +193,7 @@ async fn bind(
     password: &str,
 ) -> Result<Result<Person, Denial>, Trouble> {
     // While the connection is still the service account's.
-    let mut person =
-        Person { groups: ldap::groups_of(&mut wire, settings, entry).await?, ..ldap::person(settings, entry) };
-    ldap::mark_disabled(&mut wire, settings, &entry.dn, std::slice::from_mut(&mut person)).await?;
+    let person = read_person(&mut wire, settings, entry).await?;
     let whose = entry.dn.as_bytes();
     let _turn = watch.turn(whose).await;
     let is_domain = settings.kind() == DirectoryKind::ActiveDirectory;

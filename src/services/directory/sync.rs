@@ -8,7 +8,7 @@ use futures_util::FutureExt as _;
 use holdfast_base::clock::now_ms;
 use holdfast_base::ops::tasks::reap;
 use holdfast_core::chat::{directories, links};
-use holdfast_core::command::{Actor, Command, EnterByDirectory, Envelope, Retold, SetDirectory, SyncDirectory};
+use holdfast_core::command::{Actor, Command, Envelope, Retold, SetDirectory, SyncDirectory};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{self, Directory, Link};
@@ -21,12 +21,10 @@ use tokio::time::Instant;
 
 use super::cluster::{DirectoryReport, combine};
 use super::ldap::{self, Purpose, Reading};
-use super::people::comparable;
 use super::plan::{Known, plan};
-use super::trouble::Denial;
 use super::watch::Watch;
 use super::wire::Wire;
-use super::{Candidate, DirectoryState, Person, Trouble, provider_check, user_groups};
+use super::{Candidate, DirectoryState, Trouble, provider_check, user_groups};
 use crate::actions::ApiError;
 use crate::auth::names::SignInNames;
 use crate::auth::tries::Tries;
@@ -47,7 +45,7 @@ pub struct Directories {
     watches: Arc<Mutex<HashMap<u64, Arc<Watch>>>>,
     /// Tries with names that no directory has: they end as those with other names do.
     pub(super) strangers: Arc<Tries>,
-    gossip: Gossip,
+    pub(super) gossip: Gossip,
     /// What the other nodes of a cluster know.
     other_reports: Arc<Mutex<Vec<DirectoryReport>>>,
 }
@@ -275,12 +273,12 @@ impl Directories {
     }
 
     /// What a directory says, as far as every member of the pair understands it.
-    fn understood(&self, told: rows::Told) -> rows::Told {
+    pub(super) fn understood(&self, told: rows::Told) -> rows::Told {
         if self.node.level() < PROFILE_LEVEL { told.without_profile() } else { told }
     }
 
     /// The changes without new names that are one with another account's.
-    fn possible(&self, changes: Vec<Retold>) -> Result<Vec<Retold>, ApiError> {
+    pub(super) fn possible(&self, changes: Vec<Retold>) -> Result<Vec<Retold>, ApiError> {
         let (view, mut left) = (self.node.projection(), Vec::new());
         for mut change in changes {
             let Some(link) = links::of(view, UserId(change.user))? else { continue };
@@ -293,7 +291,7 @@ impl Directories {
         Ok(left)
     }
 
-    async fn tell(&self, directory: u64, changes: &[Retold]) -> Result<(), ApiError> {
+    pub(super) async fn tell(&self, directory: u64, changes: &[Retold]) -> Result<(), ApiError> {
         // Each channel that somebody joins is a change too.
         let widest = changes.iter().map(|change| change.told.channels.len()).max().unwrap_or(0);
         for some in changes.chunks(limits::DIRECTORY_CHANGES_MAX.div_ceil(widest + 1)) {
@@ -302,57 +300,8 @@ impl Directories {
         Ok(())
     }
 
-    async fn propose(&self, command: Command) -> Result<(), ApiError> {
+    pub(super) async fn propose(&self, command: Command) -> Result<(), ApiError> {
         let envelope = Envelope { actor: Some(Actor::system()), command: Some(command) };
         Ok(self.node.propose(&envelope).await?.outcome.map(drop)?)
-    }
-
-    /// The account of somebody for whom a directory has just vouched, and whom it knows as `known_as`; made, if there is none.
-    pub(super) async fn account(
-        &self,
-        directory: &Directory,
-        mut person: Person,
-        known_as: &str,
-    ) -> Result<UserId, ApiError> {
-        let (view, settings) = (self.node.projection(), comparable(&directory.settings));
-        let told = person.told(&settings).filter(|_| person.is_allowed(&settings) && !person.id.is_empty());
-        person.prefer_linked_id(|id| links::account(view, directory.id, id).is_ok_and(|user| user.is_some()));
-        let Some(told) = told else {
-            if links::account(view, directory.id, &person.id)?.is_some() {
-                // The group may have moved, which only a sync finds out.
-                self.sync_early(directory.id);
-                self.gossip.tell(|| Message::DirectoryChanged(directory.id));
-            }
-            return Err(Denial::NotAllowed.into());
-        };
-        let claimed = self.names.claim(view, &told.username).await?;
-        if let Some(user) = links::account(view, directory.id, &person.id)? {
-            // One person's groups may be missing because the directory is sick: where it is read whole, that decides.
-            if let Some(link) = links::of(view, user)?.filter(|link| link.told.out || directory.is_provider()) {
-                self.tell(directory.id, &self.possible(vec![Retold { user: user.0, version: link.version, told }])?)
-                    .await?;
-            }
-            return Ok(user);
-        }
-        if claimed.is_none() {
-            let waits = person.beside(known_as, &self.names.find(view, &told.username)?.unwrap_or_default());
-            let watch = self.watch(directory.id);
-            let waiting = &mut watch.state.lock().waiting;
-            if !waiting.contains(&waits) && waiting.len() < limits::DIRECTORY_LISTED_MAX {
-                waiting.push(waits);
-            }
-            return Err(Denial::NameTaken.into());
-        }
-        self.propose(Command::EnterByDirectory(EnterByDirectory {
-            directory: directory.id,
-            person: person.id.clone(),
-            told: self.understood(told),
-        }))
-        .await?;
-        if !user_groups::linked(view, directory.id)?.is_empty() {
-            self.sync_early(directory.id);
-            self.gossip.tell(|| Message::DirectoryChanged(directory.id));
-        }
-        links::account(view, directory.id, &person.id)?.ok_or_else(ApiError::login_failed)
     }
 }

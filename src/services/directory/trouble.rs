@@ -118,6 +118,7 @@ pub(super) enum Denial {
     Disabled,
     NotAllowed,
     NameTaken,
+    EmailTaken,
     Ambiguous,
 }
 
@@ -143,6 +144,11 @@ impl From<Denial> for ApiError {
                 StatusCode::CONFLICT,
                 "directory_name_taken",
                 "Another account has your username. Ask an admin to link yours.",
+            ),
+            Denial::EmailTaken => (
+                StatusCode::CONFLICT,
+                "directory_email_taken",
+                "An existing account has your email address. Ask an admin to link it.",
             ),
             Denial::Ambiguous => {
                 (StatusCode::CONFLICT, "directory_ambiguous", "Several users have this name: enter DOMAIN\\name.")

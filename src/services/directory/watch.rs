@@ -35,7 +35,7 @@ pub struct DirectoryState {
     pub held: Vec<String>,
     /// Accounts of people outside the base: their sessions go on, and they cannot sign in anew.
     pub moved: Vec<String>,
-    /// People who could not get in because an account has their name.
+    /// People who could not get in because an account has their name or email address.
     pub waiting: Vec<Candidate>,
 }
 

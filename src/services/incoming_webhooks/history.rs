@@ -16,13 +16,13 @@ pub fn convert_mrkdwn(text: &str) -> String {
     while let Some((before, after)) = rest.split_once(FENCE)
         && let Some((code, after)) = after.split_once(FENCE)
     {
-        out.push_str(&slack::mrkdwn(before));
+        out.push_str(&slack::mrkdwn_with(before, unlink_code));
         let start = if out.is_empty() || out.ends_with('\n') { "" } else { "\n" };
         let end = if after.is_empty() || after.starts_with('\n') { "" } else { "\n" };
         out.extend([start, FENCE, "\n", &unlink_code(code.trim_matches('\n')), "\n", FENCE, end]);
         rest = after;
     }
-    out + &slack::mrkdwn(rest)
+    out + &slack::mrkdwn_with(rest, unlink_code)
 }
 
 /// Code as it was typed: Slack also marks the URLs in it as links.
@@ -40,16 +40,21 @@ fn unlink_code(code: &str) -> String {
 
 /// Mattermost's Markdown with emoji in place of their names, except in code.
 pub fn convert_markdown(text: &str) -> String {
+    map_outside_code(text, to_emoji)
+}
+
+/// Markdown with the parts outside code converted.
+pub fn map_outside_code(text: &str, convert: impl Fn(&str) -> String) -> String {
     let (mut out, mut rest) = (String::new(), text);
     while let Some(start) = rest.find('`') {
         let (before, code) = rest.split_at(start);
         let (ticks, inner) = code.split_at(code.len() - code.trim_start_matches('`').len());
         let unclosed = if ticks.starts_with(FENCE) { code.len() } else { ticks.len() };
         let (code, after) = code.split_at(inner.find(ticks).map_or(unclosed, |end| end + 2 * ticks.len()));
-        out.extend([&to_emoji(before), code]);
+        out.extend([&convert(before), code]);
         rest = after;
     }
-    out + &to_emoji(rest)
+    out + &convert(rest)
 }
 
 /// One element of a message's `blocks` or `attachments`, as `field` says, in Markdown. `None` if it has nothing to show.

@@ -14,38 +14,32 @@ const TONE_SUFFIXES: [(SkinTone, [&str; 2]); 5] = [
     (SkinTone::Dark, ["::skin-tone-6", "_dark_skin_tone"]),
 ];
 
-/// Frequent names that neither GitHub nor Unicode has.
-const ALIASES: [(&str, &str); 12] = [
-    ("simple_smile", "🙂"),
-    ("hugging_face", "🤗"),
-    ("face_palm", "🤦"),
-    ("the_horns", "🤘"),
-    ("spock_hand", "🖖"),
-    ("white_frowning_face", "☹️"),
-    ("face_with_cowboy_hat", "🤠"),
-    ("smiling_face_with_3_hearts", "🥰"),
-    ("i_love_you_hand_sign", "🤟"),
-    ("first_place_medal", "🥇"),
-    ("second_place_medal", "🥈"),
-    ("third_place_medal", "🥉"),
-];
+/// The names of Slack and Mattermost, each followed by its emoji. `npm run generate` writes the table from iamcal's emoji-data (MIT).
+const SLACK_NAMES: &str = include_str!("emoji-names.txt");
 
-/// Emoji by their Unicode names and by [`ALIASES`].
+/// Emoji by their names in Unicode, on GitHub and in Slack. The last of these decides.
 static BY_NAME: LazyLock<HashMap<String, &Emoji>> = LazyLock::new(|| {
-    let aliases = ALIASES.into_iter().filter_map(|(name, emoji)| Some((name.to_owned(), emojis::get(emoji)?)));
-    emojis::iter().map(|emoji| (emoji.name().to_lowercase().replace([' ', '-'], "_"), emoji)).chain(aliases).collect()
+    let unicode = emojis::iter().map(|emoji| (emoji.name().to_lowercase().replace([' ', '-'], "_"), emoji));
+    let github = emojis::iter().flat_map(|emoji| emoji.shortcodes().map(move |name| (name.replace('-', "_"), emoji)));
+    let slack =
+        SLACK_NAMES.split_whitespace().filter_map(|entry| entry.split_once('=')).chain([("simple_smile", "🙂")]);
+    unicode
+        .chain(github)
+        .chain(slack.filter_map(|(name, emoji)| Some((name.replace('-', "_"), emojis::get(emoji)?))))
+        .collect()
 });
 
-/// The text with emoji in place of their names. Names inside a URL or beside a letter or digit stay, as in `08:ab:cd:1f`.
+/// The text with emoji in place of their names. Names inside a URL or before a letter or digit stay, and so do the parts of `08:ab:cd:1f`.
 pub(super) fn to_emoji(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for word in text.split_inclusive(char::is_whitespace) {
         let mut rest = word;
         while let Some((before, after)) = rest.split_once(':').filter(|(_, after)| !after.starts_with("//")) {
             out.push_str(before);
-            let is_attached = |c: char| c.is_ascii_alphanumeric() || c == ':';
-            let found = after.split_once(':').filter(|(_, behind)| {
-                !out.ends_with(is_attached) && !behind.starts_with(|c: char| c.is_ascii_alphanumeric())
+            let found = after.split_once(':').filter(|(name, behind)| {
+                let is_word = name.len() > 2 && !name.bytes().all(|byte| byte.is_ascii_hexdigit());
+                !out.ends_with(|c: char| c == ':' || c.is_ascii_alphanumeric() && !is_word)
+                    && !behind.starts_with(|c: char| c.is_ascii_alphanumeric())
             });
             let (replacement, behind) =
                 found.and_then(|(name, behind)| Some((emoji(name)?, behind))).unwrap_or((":", after));
@@ -73,16 +67,22 @@ pub fn reaction_emoji(name: &str) -> Option<&'static str> {
     toned.or_else(|| find(name.split("::").next()?)).map(Emoji::as_str)
 }
 
-/// The library has GitHub's names. Slack's differ in these ways.
 fn find(name: &str) -> Option<&'static Emoji> {
     if let Some(country) = name.strip_prefix("flag-").filter(|country| country.len() == 2) {
         let letters = country.chars().map(|letter| char::from_u32('🇦' as u32 - 'a' as u32 + letter as u32));
         return emojis::get(&letters.collect::<Option<String>>()?);
     }
-    let names = [Some(name), name.strip_prefix("large_"), name.strip_suffix("_face")];
-    names
-        .into_iter()
-        .flatten()
-        .find_map(emojis::get_by_shortcode)
-        .or_else(|| BY_NAME.get(&name.replace("female-", "woman_").replace("male-", "man_").replace('-', "_")).copied())
+    BY_NAME.get(&name.replace('-', "_")).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_name_of_the_table_has_an_emoji() {
+        let names = Vec::from_iter(SLACK_NAMES.split_whitespace().map(|entry| entry.split_once('=').unwrap().0));
+        assert!(names.len() > 1_900);
+        assert_eq!(Vec::from_iter(names.into_iter().filter(|name| reaction_emoji(name).is_none())), [""; 0]);
+    }
 }

@@ -181,14 +181,19 @@ fn channel_mentions(text: &str) -> String {
 }
 
 /// Slack's own marks as Markdown: `<address|text>`, `*bold*`, `~struck~`. Code stays as it is.
-pub(super) fn mrkdwn(text: &str) -> String {
+fn mrkdwn(text: &str) -> String {
+    mrkdwn_with(text, unescaped)
+}
+
+/// The same, with a conversion for code.
+pub(super) fn mrkdwn_with(text: &str, code: fn(&str) -> String) -> String {
     let mut out = String::with_capacity(text.len());
     for (at, part) in split_at_code(text).into_iter().enumerate() {
         if at > 0 {
             out.push('`');
         }
         // Between two signs is code; three of them have an empty part between.
-        out.push_str(&if at % 2 == 1 { unescaped(part) } else { marks(&links(&to_emoji(&channel_mentions(part)))) });
+        out.push_str(&if at % 2 == 1 { code(part) } else { marks(&links(&to_emoji(&channel_mentions(part)))) });
     }
     markdown::with_closed_fence(out)
 }
@@ -205,6 +210,13 @@ fn split_at_code(text: &str) -> Vec<&str> {
             let end = rest.find(['<', '>', '\n']).filter(|end| rest[*end..].starts_with('>'));
             link_end = end.map_or(0, |end| at + 1 + end);
         }
+    }
+    // A single backtick that nothing closes is text. An open code block is closed later.
+    if parts.len() % 2 == 1
+        && !text[..start].ends_with("``")
+        && let Some(before) = parts.pop()
+    {
+        start -= before.len() + 1;
     }
     parts.push(&text[start..]);
     parts
@@ -249,7 +261,8 @@ fn marks(text: &str) -> String {
 fn pairs(text: &str, sign: char) -> String {
     let chars: Vec<char> = text.chars().collect();
     let at = |index: usize| chars.get(index).copied();
-    let is_word = |c: Option<char>| c.is_some_and(char::is_alphanumeric);
+    let is_word =
+        |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() && !holdfast_base::input::calls::is_unspaced(c));
     let is_space = |c: Option<char>| c.is_none_or(char::is_whitespace);
     let single = |index: usize| {
         at(index) == Some(sign) && at(index + 1) != Some(sign) && (index == 0 || at(index - 1) != Some(sign))

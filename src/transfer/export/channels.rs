@@ -1,17 +1,17 @@
 //! Selects the channels of an export and writes them. A channel that this site may no longer hold has no row, so it is never selected.
 
 use holdfast_api::ApiError;
-use holdfast_archive::model::{Channel, ChannelKind, Member};
+use holdfast_archive::model::{Channel, ChannelKind, ChannelSettings, KeywordReplies, Member, Notify};
 use holdfast_archive::native::{CHANNELS, messages_part};
 use holdfast_core::access::{Seat, is_open};
-use holdfast_core::chat::head;
+use holdfast_core::chat::{announcements, channels, head, readers, sidebar};
 use holdfast_core::compliance::commands::ExportScope;
 use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::row::Origin;
 use holdfast_core::retention::{floor, lineage, scan};
 use holdfast_core::rows;
-use holdfast_core::view::ViewExt as _;
+use holdfast_core::view::{Direction, ViewExt as _};
 
 use super::exporter::Exporter;
 
@@ -76,7 +76,7 @@ impl Exporter<'_> {
         self.output.end_records(CHANNELS)
     }
 
-    fn is_selected(&self, channel: &rows::Channel) -> Result<bool, ApiError> {
+    pub(super) fn is_selected(&self, channel: &rows::Channel) -> Result<bool, ApiError> {
         let Some(author) = &self.author else {
             return Ok(self.scope == ExportScope::Everything || is_open(channel.kind()));
         };
@@ -105,17 +105,74 @@ impl Exporter<'_> {
             creator: if has_creator { self.refer_to(row.creator) } else { String::new() },
             created_ms: row.created_ms,
             archived: row.archived,
-            members: has_members.then(|| self.members(ChannelId(row.id))).transpose()?,
+            members: has_members.then(|| self.members(row)).transpose()?,
+            settings: if self.author.is_none() && self.discovery.is_none() {
+                self.settings(row)?
+            } else {
+                ChannelSettings::default()
+            },
             picture: if self.author.is_none() { self.add_picture(row.id)? } else { None },
         })
     }
 
-    fn members(&mut self, channel: ChannelId) -> Result<Vec<Member>, ApiError> {
+    fn settings(&mut self, row: &rows::Channel) -> Result<ChannelSettings, ApiError> {
+        let id = ChannelId(row.id);
+        let replies = holdfast_core::assistants::replies::keywords(self.view, id)?;
+        Ok(ChannelSettings {
+            slow_seconds: self
+                .view
+                .row::<rows::ChannelMarks>(Key::ChannelMarks(id))?
+                .map_or(0, |marks| marks.slow_seconds),
+            members_may_reply: announcements::allows_replies(self.view, row)?,
+            only_managers_add: readers::is_adding_restricted(self.view, id)?,
+            closed_to_ai: self.view.get(&Key::ClosedToAi(id))?.is_some(),
+            keyword_replies: replies.map(|row| KeywordReplies {
+                sender: self.refer_to(row.sender),
+                rules: serde_json::json!(row.rules).to_string(),
+            }),
+        })
+    }
+
+    fn members(&mut self, channel: &rows::Channel) -> Result<Vec<Member>, ApiError> {
         let mut members = Vec::new();
-        for found in scan::by_id::<rows::Member>(self.view, |user| Key::Member(channel, UserId(user))) {
+        for found in scan::by_id::<rows::Member>(self.view, |user| Key::Member(ChannelId(channel.id), UserId(user))) {
             let (user, row) = found?;
-            members.push(Member { person: self.refer_to(user), manager: row.role() == rows::MemberRole::Manager });
+            // Only the export that two people have approved shows what others have muted or read.
+            let own = if self.scope == ExportScope::Everything {
+                self.own_state(channel, UserId(user))?
+            } else {
+                Member::default()
+            };
+            members.push(Member {
+                person: self.refer_to(user),
+                manager: row.role() == rows::MemberRole::Manager,
+                ..own
+            });
         }
         Ok(members)
+    }
+
+    fn own_state(&self, channel: &rows::Channel, user: UserId) -> Result<Member, ApiError> {
+        let (view, id) = (self.view, ChannelId(channel.id));
+        let own = view.row::<rows::Membership>(Key::Membership(user, id))?.unwrap_or_default();
+        let again = view.row::<rows::UnreadFrom>(Key::UnreadFrom(user, id))?.filter(|row| row.read_seq == own.read_seq);
+        let unread = Key::Message(id, again.map_or(own.read_seq + 1, |row| row.seq))..=Key::Message(id, u64::MAX);
+        let last_seq = head(view, id)?.last_seq;
+        Ok(Member {
+            notify: (own.notify() != channels::default_notify(channel)).then(|| match own.notify() {
+                rows::NotifyLevel::All => Notify::All,
+                rows::NotifyLevel::Mentions => Notify::Mentions,
+                rows::NotifyLevel::Muted => Notify::Muted,
+            }),
+            favourite: sidebar::is_favourite(view, user, id)?,
+            closed: view
+                .row::<rows::Reference>(Key::ClosedConversation(user, id))?
+                .is_some_and(|row| row.id >= last_seq),
+            unread_from_ms: view
+                .rows::<rows::Message>(unread, Direction::Up, 1)?
+                .first()
+                .map(|(_, row)| row.created_ms),
+            ..Member::default()
+        })
     }
 }

@@ -67,6 +67,7 @@ impl Exporter<'_> {
             copy.map(|(id, seq)| self.view.row::<rows::Message>(Key::Message(id, seq))).transpose()?.flatten();
         if row.deleted_ms == 0 {
             self.add_content(&mut record, place, row, MessageContent::read(self.view, place, row)?)?;
+            record.links = self.links(&row.body)?;
             if let Some((copy, row)) = copy.zip(copy_row.as_ref()) {
                 self.add_marks(&mut record, &MessageContent::read(self.view, copy, row)?);
             }

@@ -8,6 +8,7 @@ mod content;
 mod discovery;
 mod exporter;
 mod job;
+mod links;
 mod messages;
 mod nodes;
 mod output;

@@ -13,7 +13,6 @@ use holdfast_core::chat::{forms, head, history};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::limits::{CHANNEL_NAME_CHARS_MAX, GROUP_PEOPLE_MAX, TOPIC_CHARS_MAX};
-use holdfast_core::machine::has_fifth_rules;
 use holdfast_core::retention::scan;
 use holdfast_core::rows::{self, ChannelKind};
 use holdfast_core::sites::{self, zones};
@@ -24,7 +23,7 @@ use super::content::one_line;
 use super::limits::CHANNEL_ATTEMPTS_MAX;
 use super::run::{Pass, format_name, zone_sites};
 use super::target::refused;
-use super::{Result, members, messages};
+use super::{Result, members, messages, preferences, removals, settings};
 
 /// Where a channel's messages go.
 pub(super) struct Destination {
@@ -46,6 +45,10 @@ struct Conversations {
     zone: Option<u64>,
     /// The private channels from before this pass, by their names in lower case.
     private: HashMap<String, Vec<u64>>,
+    /// The importing conversations of this source that no channel of the archive has claimed yet.
+    unclaimed: BTreeSet<ChannelId>,
+    /// How many channels of the archive have each key. Two people with one account can have two for one direct message.
+    sharers: HashMap<u64, usize>,
 }
 
 fn private_channels(pass: &Pass<'_>) -> Result<HashMap<String, Vec<u64>>> {
@@ -69,12 +72,19 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         freed: HashSet::new(),
         zone: zone_sites(pass.target)?,
         private: private_channels(pass)?,
+        unclaimed: removals::earlier_conversations(pass)?,
+        sharers: HashMap::new(),
     };
+    for source in &pass.archive.channels {
+        let wanted = convert(pass, source);
+        *all.sharers.entry(links::key(pass, source, &wanted, is_open(wanted.kind()))).or_default() += 1;
+    }
     // A renamed channel must give up its name before another takes it.
     let mut order = Vec::from_iter(0..pass.archive.channels.len());
     order.sort_by_key(|index| all.links.successors.contains(index));
     for index in order {
         let before = (pass.ledger.clone(), pass.additions.clone(), *pass.target.progress.lock());
+        let linking = pass.links.pending.len();
         for attempt in 1.. {
             match import_one(pass, &mut all, index) {
                 // A user was faster. The next attempt compares again.
@@ -83,6 +93,7 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
                         && attempt < CHANNEL_ATTEMPTS_MAX =>
                 {
                     (pass.ledger, pass.additions, *pass.target.progress.lock()) = before.clone();
+                    pass.links.pending.truncate(linking);
                 }
                 outcome => {
                     outcome?;
@@ -92,12 +103,17 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         }
         pass.target.advance(1)?;
     }
-    Ok(())
+    let is_newest = pass.is_newest;
+    all.unclaimed.into_iter().filter(|_| is_newest).try_for_each(|id| removals::handle_missing_conversation(pass, id))
 }
 
 fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Result<()> {
     let source = &pass.archive.channels[index];
     let mut wanted = convert(pass, source);
+    for is_public in [false, true] {
+        let link = all.links.get(pass, links::key(pass, source, &wanted, is_public))?;
+        link.inspect(|link| _ = all.unclaimed.remove(&ChannelId(link.channel)));
+    }
     if source.kind == SourceKind::Direct && wanted.direct.is_empty() {
         return fail(pass, index, "members_unknown");
     }
@@ -122,8 +138,12 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
         pass.ledger.channels.imported += 1;
         all.place(pass, index, key, wanted)?
     };
+    all.unclaimed.remove(&ChannelId(destination.row.id));
+    settings::update(pass, source, &destination)?;
     let may_append = members::update(pass, source, &destination)?;
-    messages::import(pass, index, &destination, may_append)
+    let is_shared = all.sharers.get(&key).is_some_and(|count| *count > 1);
+    let imported = messages::import(pass, index, &destination, messages::Terms { may_append, is_shared })?;
+    preferences::update(pass, source, &destination, imported)
 }
 
 fn fail(pass: &mut Pass<'_>, index: usize, rule: &str) -> Result<()> {
@@ -148,6 +168,9 @@ fn convert(pass: &Pass<'_>, source: &Channel) -> rows::Channel {
         || BTreeSet::from_iter(source.members.iter().flatten().filter_map(|member| pass.account(&member.person)));
     let (kind, direct) = match source.kind {
         SourceKind::Public => (ChannelKind::Public, BTreeSet::new()),
+        SourceKind::Private if pass.public_channels.contains(source.id.as_str()) => {
+            (ChannelKind::Public, BTreeSet::new())
+        }
         SourceKind::Announcement => (ChannelKind::Announcement, BTreeSet::new()),
         SourceKind::Direct if people().len() <= 2 => (ChannelKind::Direct, people()),
         SourceKind::Direct | SourceKind::Group if people().len() <= GROUP_PEOPLE_MAX => {
@@ -175,7 +198,7 @@ fn convert(pass: &Pass<'_>, source: &Channel) -> rows::Channel {
 fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_new_link: bool) -> Result<Destination> {
     let (view, wanted) = (pass.target.view(), &mut command.channel);
     let mark = view.row::<Importing>(Key::Importing(ChannelId(old.id)))?;
-    wanted.archived |= command.link.is_separate;
+    wanted.archived |= command.link.is_separate && !wanted.direct.is_empty();
     if command.link.is_separate || is_open(wanted.kind()) && history::find_conversation(view, wanted)?.is_some() {
         wanted.name.clear();
     }
@@ -195,14 +218,30 @@ fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, source: &Channel, 
     let Some(link) = links.get(pass, key)? else { return Ok(()) };
     let Some(old) = row(pass, link.channel)? else { return Ok(()) };
     pass.ledger.lose("visibility_changed", &source.id);
-    let channel = rows::Channel { archived: true, ..(*old).clone() };
-    if update(pass, ImportChannel { key, link, channel, picture: None, continues: Vec::new() }, &old, false)?
+    if pass.is_newest { close_linked(pass, (key, link), &old) } else { Ok(()) }
+}
+
+fn close_linked(pass: &Pass<'_>, (key, link): (u64, ImportedChannel), old: &rows::Channel) -> Result<()> {
+    let channel = rows::Channel { archived: true, ..old.clone() };
+    if !update(pass, ImportChannel { key, link, channel, picture: None, continues: Vec::new() }, old, false)?
         .is_importing
-        && pass.is_newest
     {
-        members::remove_all(pass.target, old.id)?;
+        return Ok(());
     }
-    Ok(())
+    if is_open(old.kind()) {
+        settings::close_archive(pass, ChannelId(old.id))?;
+    }
+    members::remove_all(pass.target, old.id)
+}
+
+/// Closes a channel that the source no longer has. Its link may have passed to a channel of the same name.
+pub(super) fn close(pass: &Pass<'_>, old: &rows::Channel) -> Result<()> {
+    let key = super::keys::derive(pass.source, &[b"closed", &old.id.to_be_bytes()]);
+    close_linked(pass, (key, new_link(pass, old.id)), old)
+}
+
+fn new_link(pass: &Pass<'_>, channel: u64) -> ImportedChannel {
+    ImportedChannel { channel, is_separate: false, source: if pass.is_current_version { pass.source } else { 0 } }
 }
 
 impl Conversations {
@@ -224,7 +263,7 @@ impl Conversations {
     fn place(&mut self, pass: &mut Pass<'_>, index: usize, key: u64, mut wanted: rows::Channel) -> Result<Destination> {
         let (source, view) = (&pass.archive.channels[index], pass.target.view());
         if let Some(old) = self.find_renamed(pass, index, &wanted)? {
-            let link = ImportedChannel { channel: old.id, is_separate: old.kind != wanted.kind };
+            let link = ImportedChannel { is_separate: old.kind != wanted.kind, ..new_link(pass, old.id) };
             if pass.target.is_dry && old.name != wanted.name && history::is_importing(view, ChannelId(old.id))? {
                 self.freed.insert(old.id);
             }
@@ -243,7 +282,7 @@ impl Conversations {
         {
             pass.ledger.lose(rule, &source.id);
         }
-        let mut link = ImportedChannel::default();
+        let mut link = new_link(pass, 0);
         let is_archived_group = wanted.is_group() && wanted.archived;
         if !is_archived_group {
             let is_planned = !self.plan(pass, &wanted);
@@ -275,7 +314,7 @@ impl Conversations {
     /// The existing conversations with the same people or name, public or private. Their policies and holds cover the imported one.
     fn namesakes(&self, pass: &Pass<'_>, wanted: &rows::Channel) -> Result<Vec<u64>> {
         let view = pass.target.view();
-        if !has_fifth_rules(view)? {
+        if !pass.is_current_version {
             return Ok(Vec::new());
         }
         let kind = if wanted.direct.is_empty() { ChannelKind::Public } else { wanted.kind() };
@@ -294,7 +333,7 @@ impl Conversations {
     /// Whether an existing conversation is empty, and shows the history to nobody who could not read it in the source.
     fn is_reusable(&self, pass: &Pass<'_>, id: ChannelId, wanted: &rows::Channel) -> Result<bool> {
         let Some(old) = row(pass, id.0)? else { return Ok(false) };
-        let link = ImportedChannel { channel: id.0, is_separate: false };
+        let link = new_link(pass, id.0);
         Ok(old.kind == wanted.kind
             && !old.archived
             && !wanted.archived
@@ -303,11 +342,10 @@ impl Conversations {
             && self.is_in_zone(pass, Some(link), wanted)?)
     }
 
-    /// An archived conversation for history whose own place is taken.
+    /// A conversation for history whose own place is taken. That of a direct or group message is an archive beside the live one.
     fn separate(&mut self, pass: &Pass<'_>, mut row: rows::Channel) -> Result<rows::Channel> {
-        row.archived = true;
         if !row.direct.is_empty() {
-            return Ok(rows::Channel { kind: ChannelKind::Private.into(), ..row });
+            return Ok(rows::Channel { kind: ChannelKind::Private.into(), archived: true, ..row });
         }
         let (base, format) = (one_line(&row.name, CHANNEL_NAME_CHARS_MAX - 20), format_name(pass.archive.format));
         for number in 1.. {
@@ -327,7 +365,7 @@ impl Conversations {
         wanted: &rows::Channel,
     ) -> Result<Option<Arc<rows::Channel>>> {
         let Some(old) = self.links.take_similar(pass, index, wanted)? else { return Ok(None) };
-        let is_same = self.is_in_zone(pass, Some(ImportedChannel { channel: old.id, is_separate: false }), wanted)?
+        let is_same = self.is_in_zone(pass, Some(new_link(pass, old.id)), wanted)?
             && (!old.direct.is_empty() || old.name == wanted.name || links::confirm(pass, index, wanted, &old));
         Ok(is_same.then_some(old))
     }

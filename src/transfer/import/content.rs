@@ -2,8 +2,10 @@
 
 mod details;
 
-use holdfast_archive::Item;
+use std::borrow::Cow;
+
 use holdfast_archive::model::File;
+use holdfast_archive::{Format, Item};
 use holdfast_core::chat::history::commands::ImportedContent;
 use holdfast_core::chat::parts::MessageContent;
 use holdfast_core::limits::{FILES_PER_MESSAGE_MAX, MESSAGE_BYTES_MAX};
@@ -11,6 +13,7 @@ use holdfast_core::{rows, text};
 use holdfast_services::files::Files;
 
 use super::Result;
+use super::limits::FENCE_BYTES_MAX;
 use super::messages::Location;
 use super::run::Pass;
 
@@ -21,19 +24,19 @@ pub(super) struct Part<'a> {
     pub(super) is_first: bool,
     /// The `seq` of the quoted message, or 0.
     quote: u64,
-    text: &'a str,
+    text: Cow<'a, str>,
     files: &'a [File],
 }
 
 impl<'a> Part<'a> {
     /// Whether a stored message has this text, apart from the lines of missing files.
     pub(super) fn has_text_of(&self, row: &rows::Message) -> bool {
-        row.body.strip_prefix(self.text).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with('📎'))
+        row.body.strip_prefix(&*self.text).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with('📎'))
     }
 
     /// What replaces a part that an edit has removed.
     pub(super) const fn emptied(item: &'a Item) -> Self {
-        Self { item, is_first: false, quote: 0, text: "…", files: &[] }
+        Self { item, is_first: false, quote: 0, text: Cow::Borrowed("…"), files: &[] }
     }
 }
 
@@ -48,18 +51,43 @@ fn missing_line(file: &File) -> String {
     format!("📎 ~~`{}`~~", Files::stored_name(&file.name).replace('`', "'"))
 }
 
-/// Splits a text into messages, at a line break or space where possible.
-fn split_text(mut text: &str) -> Vec<&str> {
-    let mut pieces = Vec::new();
-    while text.len() > MESSAGE_BYTES_MAX {
-        let head = &text[..text.floor_char_boundary(MESSAGE_BYTES_MAX)];
-        let after = |sign| head.rfind(sign).filter(|at| *at > MESSAGE_BYTES_MAX / 2).map(|at| at + 1);
+/// The row of backticks or tildes with which a line begins, if it can open or close a code block.
+fn fence_of(line: &str) -> Option<&str> {
+    let rest = line.trim_start_matches(line.chars().next().filter(|sign| matches!(sign, '`' | '~'))?);
+    Some(&line[..line.len() - rest.len()]).filter(|fence| fence.len() >= 3 && !rest.contains('`'))
+}
+
+/// The line that has opened the code block in which a text ends. `open` is that of the text before it.
+fn open_block<'a>(open: Option<&'a str>, text: &'a str) -> Option<&'a str> {
+    text.lines().map(str::trim).fold(open, |open, line| match (open.and_then(fence_of), fence_of(line)) {
+        (None, Some(_)) => Some(line),
+        (Some(opening), Some(fence)) if fence == line && fence.starts_with(opening) => None,
+        _ => open,
+    })
+}
+
+/// Splits a text into messages, at a line break or space where possible. A code block is closed at a cut, and opened again.
+fn split_text(mut text: &str) -> Vec<Cow<'_, str>> {
+    let has_code = text.len() > MESSAGE_BYTES_MAX && (text.contains("```") || text.contains("~~~"));
+    let bytes_max = MESSAGE_BYTES_MAX - if has_code { 2 * (FENCE_BYTES_MAX + 1) } else { 0 };
+    let (mut pieces, mut open) = (Vec::new(), None);
+    while !text.is_empty() {
+        let head = &text[..text.floor_char_boundary(bytes_max)];
+        let after = |sign| head.rfind(sign).filter(|at| *at > bytes_max / 2 && head != text).map(|at| at + 1);
         let piece;
         (piece, text) = text.split_at(after('\n').or_else(|| after(' ')).unwrap_or(head.len()));
-        pieces.push(piece);
+        let is_short = |line: &&str| line.len() <= FENCE_BYTES_MAX;
+        let start = open.filter(is_short);
+        open = if has_code { open_block(open, piece) } else { None };
+        let end = open.filter(is_short).and_then(fence_of).filter(|_| !text.is_empty());
+        pieces.push(match (start, end) {
+            _ if piece.trim().is_empty() => continue,
+            (None, None) => piece.into(),
+            _ => Vec::from_iter([start, Some(piece.strip_suffix('\n').unwrap_or(piece)), end].into_iter().flatten())
+                .join("\n")
+                .into(),
+        });
     }
-    pieces.push(text);
-    pieces.retain(|piece| !piece.trim().is_empty());
     pieces
 }
 
@@ -67,14 +95,14 @@ fn split_text(mut text: &str) -> Vec<&str> {
 pub(super) fn split(item: &Item, quote: u64) -> Vec<Part<'_>> {
     let part = |text, files| Part { item, is_first: false, quote, text, files };
     if item.message.deleted_ms > 0 {
-        return vec![Part { is_first: true, ..part("", &[]) }];
+        return vec![Part { is_first: true, ..part("".into(), &[]) }];
     }
     let mut parts = Vec::from_iter(split_text(&item.message.text).into_iter().map(|text| part(text, &[])));
     for files in item.message.files.chunks(FILES_PER_MESSAGE_MAX) {
         let lines: usize = files.iter().map(|file| 1 + missing_line(file).len()).sum();
         match parts.last_mut() {
             Some(last) if last.files.is_empty() && last.text.len() + lines <= MESSAGE_BYTES_MAX => last.files = files,
-            _ => parts.push(part("", files)),
+            _ => parts.push(part("".into(), files)),
         }
     }
     if let Some(first) = parts.first_mut() {
@@ -86,6 +114,11 @@ pub(super) fn split(item: &Item, quote: u64) -> Vec<Part<'_>> {
 /// Whether the archive has a file that an earlier run lacked.
 pub(super) fn has_new_files(part: &Part<'_>, row: &rows::Message) -> bool {
     part.files.iter().any(|file| file.path.is_some() && row.body.contains(&missing_line(file)))
+}
+
+/// Whether a stored message has a file that the archive does not name. One that it lists without a name could be any.
+pub(super) fn has_surplus_files(part: &Part<'_>, old: &MessageContent) -> bool {
+    old.files.len() > part.files.len()
 }
 
 /// The content of a part, with its files stored. `None` if the message `old` is up to date.
@@ -105,10 +138,19 @@ pub(super) fn convert(
         }));
     }
     let unedited = old.map(|(row, _)| row).filter(|row| message.edited_ms <= row.edited_ms);
-    if unedited.is_some_and(|row| message.edited_ms < row.edited_ms || !has_new_files(part, row)) {
+    let may_drop = message.has_deleted_files || pass.options.complete;
+    let has_surplus = old.is_some_and(|(row, old)| {
+        let named = old.files.len() + row.body.lines().filter(|line| line.starts_with("📎 ~~`")).count();
+        has_surplus_files(part, old) || message.has_deleted_files && named > part.files.len()
+    });
+    if has_surplus && (may_drop || pass.is_newest) {
+        pass.ledger.lose(if may_drop { "file_removed" } else { "file_not_in_export" }, location);
+    }
+    let drops = has_surplus && may_drop;
+    if unedited.is_some_and(|row| message.edited_ms < row.edited_ms || !has_new_files(part, row) && !drops) {
         return Ok(None);
     }
-    part.text.clone_into(&mut content.body);
+    content.body = part.text.to_string();
     let (mut present, mut stored) = (old.map_or_else(Vec::new, |(_, old)| old.files.clone()), Vec::new());
     for file in part.files {
         let (name, line) = (Files::stored_name(&file.name), missing_line(file));
@@ -128,13 +170,19 @@ pub(super) fn convert(
             None => content.body.extend(["\n", &line]),
         }
     }
-    if unedited.is_some_and(|row| row.body == content.body) {
+    if unedited.is_some_and(|row| row.body == content.body) && !drops {
         return Ok(None);
+    }
+    present.retain(|_| !drops);
+    let is_edit = old.is_some_and(|(row, _)| unedited.is_none() && row.body != content.body);
+    content.replaces = drops || is_edit && pass.archive.format != Format::Holdfast;
+    if content.replaces {
+        pass.require_current_version();
     }
     if part.is_first {
         details::convert(pass, part, &stored, &mut content, location);
     }
-    // An archive can be partial, so no file is ever dropped for being absent from it.
+    // An archive can be partial, so a file is not dropped merely for being absent from it.
     content.files = stored.into_iter().map(|(_, row)| row).chain(present).take(FILES_PER_MESSAGE_MAX).collect();
     pass.additions.text_bytes += content.body.len() as u64;
     Ok(Some(content))
@@ -146,6 +194,16 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn each_piece_of_a_code_block_has_its_fences() {
+        let code = "# 注释\nx = 1\n".repeat(3_000);
+        let text = format!("see\n````py\n{code}```\n````\nafter");
+        let pieces = split_text(&text);
+        assert_eq!(pieces.len(), 3);
+        assert!(pieces.iter().all(|piece| piece.matches("````").count() == 2 && piece.len() <= MESSAGE_BYTES_MAX));
+        assert_eq!(pieces.join("\n").replace("````\n````py\n", ""), text);
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(32))]
         #[test]
@@ -154,7 +212,7 @@ mod tests {
             item.message.text = unit.repeat(repeats);
             item.message.files = vec![File { name: "报".repeat(100), ..File::default() }; files];
             let parts = split(&item, 0);
-            prop_assert_eq!(&parts.iter().map(|part| part.text).collect::<String>(), &item.message.text);
+            prop_assert_eq!(&parts.iter().map(|part| &*part.text).collect::<String>(), &item.message.text);
             prop_assert_eq!(parts.iter().map(|part| part.files.len()).sum::<usize>(), files);
             for part in parts {
                 let lines: usize = part.files.iter().map(|file| missing_line(file).len() + 1).sum();

@@ -18,10 +18,10 @@ use super::{FinishRisk, ImportPhase, Result, members};
 
 pub(super) fn finish(target: &Target) -> Result<()> {
     let all = history::importing(target.view())?;
+    let was_interrupted = is_incomplete(target.view())?;
     target.begin(ImportPhase::Finishing, all.len() as u64);
     for chunk in all.chunks(BATCH_RECORDS_MAX) {
-        // A run that was interrupted has not done this.
-        for id in chunk {
+        for id in chunk.iter().filter(|_| was_interrupted) {
             members::mark_tail_read(target, *id)?;
         }
         target.log(Action::Finish(Finish { channels: chunk.iter().map(|id| id.0).collect(), is_last: false }))?;
@@ -30,12 +30,16 @@ pub(super) fn finish(target: &Target) -> Result<()> {
     target.log(Action::Finish(Finish { channels: Vec::new(), is_last: true }))
 }
 
+fn is_incomplete(view: &dyn View) -> Result<bool> {
+    let sources =
+        view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
+    Ok(sources.iter().any(|(_, source)| !source.is_complete))
+}
+
 /// Why an open import should not be finished now. Blocks.
 pub(super) fn risk(app: &App) -> Result<Option<FinishRisk>> {
     let view = app.node.projection();
-    let sources =
-        view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
-    if sources.iter().any(|(_, source)| !source.is_complete) {
+    if is_incomplete(view)? {
         return Ok(Some(FinishRisk::Incomplete));
     }
     if matches!(history::check_ready(view), Err(RuleError::Refused(refusal)) if refusal.code == RefusalCode::ImportAtOtherSite)

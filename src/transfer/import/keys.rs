@@ -27,3 +27,12 @@ pub(super) fn source(archive: &Archive, name: &str) -> u64 {
 pub(super) fn part(message: u64, number: usize) -> u64 {
     if number == 0 { message } else { derive(message, &[b"part", &(number as u64).to_be_bytes(), b""]) }
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_hash_of_an_address_is_the_stored_one() {
+        let hash = holdfast_services::identity::address_hash(" Wei@Corp.test");
+        assert_eq!(hash, super::derive(0, &[b"wei@corp.test"]));
+    }
+}

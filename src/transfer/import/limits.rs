@@ -43,8 +43,12 @@ pub(super) const DISK_BYTES_PER_TEXT_BYTE: u64 = 5;
 /// Memory for sorting, the state's cache and the index, in bytes.
 pub(super) const MEMORY_BYTES_BASE: u64 = 400 << 20;
 /// Memory per message of the largest conversation, in bytes.
-pub(super) const MEMORY_BYTES_PER_MESSAGE: u64 = 32;
+pub(super) const MEMORY_BYTES_PER_MESSAGE: u64 = 40;
 /// The nice value of the job's thread.
 pub(super) const NICE: i32 = 5;
 /// A linked site whose last logged packet is older than this counts as unreachable. Idle links log one every few minutes.
 pub(super) const SITE_SILENT_MS: u64 = 2 * holdfast_core::limits::SITE_NOTED_EVERY_MS;
+/// Bytes of a channel's keyword replies as JSON.
+pub(super) const KEYWORD_REPLIES_BYTES_MAX: usize = 512 << 10;
+/// Bytes of the line that opens a code block, if it is repeated after a split.
+pub(super) const FENCE_BYTES_MAX: usize = 64;

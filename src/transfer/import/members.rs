@@ -124,16 +124,24 @@ pub(super) fn mark_tail_read(target: &Target, id: ChannelId) -> Result<()> {
     {
         first -= 1;
     }
-    mark_read(target, id, first..last)
+    mark_read(target, id, first..last, &BTreeSet::new())
 }
 
-/// Moves the read marks in a range to its end.
-pub(super) fn mark_read(target: &Target, id: ChannelId, imported: std::ops::Range<u64>) -> Result<()> {
+/// Moves the read marks in a range to its end, except for the users in `unread`.
+pub(super) fn mark_read(
+    target: &Target,
+    id: ChannelId,
+    imported: std::ops::Range<u64>,
+    unread: &BTreeSet<u64>,
+) -> Result<()> {
     if target.is_dry || imported.is_empty() {
         return Ok(());
     }
     let behind = Vec::from_iter(
-        read_marks(target, id)?.into_iter().filter(|(_, seq)| imported.contains(seq)).map(|(user, _)| user),
+        read_marks(target, id)?
+            .into_iter()
+            .filter(|(user, seq)| imported.contains(seq) && !unread.contains(user))
+            .map(|(user, _)| user),
     );
     let mut chunks = behind.chunks(BATCH_RECORDS_MAX).peekable();
     while let Some(chunk) = chunks.next() {

@@ -1,14 +1,15 @@
 //! Compares the messages of a channel with those of its conversation, and logs the difference in batches.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
 use holdfast_archive::{Format, Item, model};
-use holdfast_core::chat::history::commands::{Action, ImportMessages, ImportedMessage};
+use holdfast_core::chat::history::commands::{Action, Correction, ImportMessages, ImportedMessage};
 use holdfast_core::chat::parts::MessageContent;
-use holdfast_core::chat::{head, pins};
+use holdfast_core::chat::{copies, head, pins};
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::retention::{floor, scan};
@@ -19,15 +20,29 @@ use prost::Message as _;
 use super::channels::Destination;
 use super::content::{self, Part};
 use super::expiry::Expiry;
+use super::message_links::{Linking, Position};
 use super::run::Pass;
-use super::target::refused;
-use super::{Result, keys, limits, marks, members};
+use super::target::{Target, refused};
+use super::{Result, keys, limits, marks, removals};
+
+mod repeats;
 
 /// A message's place: the `seq` of its thread's root or 0, and its own `seq`.
 #[derive(Clone, Copy)]
 struct Place {
     root: u32,
     seq: u32,
+    /// It is from an earlier run and not deleted, and the archive has not had it so far.
+    is_missing: bool,
+}
+
+/// What a run may do in a conversation.
+#[derive(Clone, Copy)]
+pub(super) struct Terms {
+    /// All its members can read the channel in the source.
+    pub(super) may_append: bool,
+    /// Another channel of the archive has the same conversation, so no message counts as missing.
+    pub(super) is_shared: bool,
 }
 
 /// Names a message in a report: its channel's ID and its own.
@@ -69,6 +84,10 @@ struct Loader<'p, 'a> {
     places: BTreeMap<u64, Place>,
     /// The senders and times of skipped messages, in case a reply needs a placeholder for its root.
     skipped: BTreeMap<u64, (u64, u64)>,
+    /// The keys of the messages that the archive states to be deleted.
+    deleted: HashSet<u64>,
+    /// The `seq` of the copy of a reply, by the key under which a message in the conversation quotes it.
+    copies: HashMap<u64, u64>,
     /// The keys that earlier runs gave to messages whose IDs have changed.
     renumbered: HashMap<u64, u64>,
     /// By root; 0 is the conversation itself.
@@ -81,13 +100,42 @@ struct Loader<'p, 'a> {
     batch_rows: usize,
 }
 
-pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination, may_append: bool) -> Result<()> {
+/// Calls `visit` with the root, `seq` and row of each message of a conversation, and then of its threads.
+pub(super) fn visit_stored(
+    target: &Target,
+    id: ChannelId,
+    mut visit: impl FnMut(u64, u64, &rows::Message),
+) -> Result<()> {
+    let threads = scan::by_id::<Reference>(target.view(), |seq| Key::ThreadAt(id, seq));
+    for found in
+        [Ok((0, id))].into_iter().chain(threads.map(|found| found.map(|(root, row)| (root, ChannelId(row.id)))))
+    {
+        let (root, stream) = found?;
+        for found in scan::by_id::<rows::Message>(target.view(), |seq| Key::Message(stream, seq)) {
+            let (seq, row) = found?;
+            visit(root, seq, &row);
+        }
+        target.advance(0)?;
+    }
+    Ok(())
+}
+
+/// Returns the `seq` before the imported messages at the end of the conversation, and that of the last one.
+pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destination, terms: Terms) -> Result<Range<u64>> {
     let (archive, target) = (pass.archive, pass.target);
-    let mut loader = Loader::read(pass, &archive.channels[index], destination, may_append)?;
+    let (source, mut is_certain) = (&archive.channels[index], !terms.is_shared);
+    let mut loader = Loader::read(pass, source, destination, terms.may_append)?;
+    for deletion in archive.deletions.get(&index).into_iter().flatten() {
+        loader.deleted.insert(loader.key_of(deletion.thread.as_deref(), &deletion.id));
+    }
     for item in archive.messages(index).map_err(refused)? {
         let item = item.map_err(refused)?;
         let location = Location(&archive.channels[index].id, &item.message.id);
         let outcome = loader.add(&item, &location)?;
+        is_certain &= !matches!(
+            outcome,
+            Outcome::Failed("ambiguous_message" | "thread_missing" | "invalid_record" | "time_in_future")
+        );
         let author = loader.pass.account(&item.message.sender).unwrap_or(0);
         let will_expire = outcome == Outcome::Added && loader.expiry.destroys(author, item.message.created_ms);
         let Pass { ledger, additions, .. } = &mut *loader.pass;
@@ -107,7 +155,9 @@ pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destinatio
         target.advance(1)?;
     }
     loader.flush()?;
-    members::mark_read(target, loader.id, loader.last_sent..loader.batch.last_seq)
+    loader.note_link_targets(&source.id);
+    loader.remove_vanished(&source.id, is_certain)?;
+    Ok(loader.last_sent..loader.batch.last_seq)
 }
 
 impl<'p, 'a> Loader<'p, 'a> {
@@ -126,6 +176,8 @@ impl<'p, 'a> Loader<'p, 'a> {
             is_importing: destination.is_importing,
             may_append,
             places: BTreeMap::new(),
+            deleted: HashSet::new(),
+            copies: HashMap::new(),
             renumbered: HashMap::new(),
             ends: HashMap::new(),
             last_sent: 0,
@@ -134,29 +186,25 @@ impl<'p, 'a> Loader<'p, 'a> {
             batch_bytes: 0,
             batch_rows: 0,
         };
-        loader.read_stream(id, 0)?;
-        // A reply replaces its copy in the channel, which has the same key.
+        loader.ends.insert(0, End { seq: head(target.view(), id)?.last_seq as u32, earlier_ms: 0 });
         for found in scan::by_id::<Reference>(target.view(), |seq| Key::ThreadAt(id, seq)) {
             let (root, thread) = found?;
-            loader.read_stream(ChannelId(thread.id), root as u32)?;
+            let seq = head(target.view(), ChannelId(thread.id))?.last_seq as u32;
+            loader.ends.insert(root as u32, End { seq, earlier_ms: 0 });
         }
-        loader.flush()?;
-        Ok(loader)
-    }
-
-    fn read_stream(&mut self, stream: ChannelId, root: u32) -> Result<()> {
-        let (view, end) = (self.pass.target.view(), self.ends.entry(root).or_default());
-        end.seq = head(view, stream)?.last_seq as u32;
-        for found in scan::by_id::<rows::Message>(view, |seq| Key::Message(stream, seq)) {
-            let (seq, row) = found?;
-            *end = End { seq: end.seq.max(seq as u32), earlier_ms: end.earlier_ms.max(row.created_ms) };
+        // A reply replaces its copy in the channel, which has the same key.
+        visit_stored(target, id, |root, seq, row| {
+            let place = Place { root: root as u32, seq: seq as u32, is_missing: row.deleted_ms == 0 };
+            let end = loader.ends.entry(place.root).or_default();
+            *end = End { seq: end.seq.max(place.seq), earlier_ms: end.earlier_ms.max(row.created_ms) };
             match row.import_key() {
-                Some(key) => drop(self.places.insert(key, Place { root, seq: seq as u32 })),
-                None if root == 0 && !row.is_stub() => self.last_sent = seq,
+                Some(key) => drop(loader.places.insert(key, place)),
+                None if root == 0 && !row.is_stub() => loader.last_sent = seq,
                 None => {}
             }
-        }
-        self.pass.target.advance(0)
+        })?;
+        loader.flush()?;
+        Ok(loader)
     }
 
     /// The rule that leaves a message out, if any.
@@ -164,10 +212,15 @@ impl<'p, 'a> Loader<'p, 'a> {
         let key = self.pass.message_key(thread, &message.id);
         // An expired root has lost its key, but the replies of an earlier run lead to it.
         if let Some(&Place { root: seq @ 1.., .. }) = self.places.get(&key) {
-            self.places.entry(thread).or_insert(Place { root: 0, seq });
+            self.places.entry(thread).or_insert(Place { root: 0, seq, is_missing: false });
         }
         let is_expired = self.expiry.skips(message.created_ms);
-        let rule = is_expired.then_some("expired").or(self.pass.erased.contains(&sender).then_some("erased_author"))?;
+        let rule = is_expired.then_some("expired").or(self.pass.erased.contains(&sender).then_some("erased_author"));
+        let is_deleted = message.deleted_ms == 0 && self.deleted.contains(&key);
+        if rule.is_some() {
+            self.mark_present(key);
+        }
+        let rule = rule.or(is_deleted.then_some("deleted_message"))?;
         self.skipped.extend((thread == 0).then_some((key, (sender, message.created_ms.max(1)))));
         Some(rule)
     }
@@ -213,8 +266,10 @@ impl<'p, 'a> Loader<'p, 'a> {
         }
         let root = if thread == 0 { Some(0) } else { self.open_thread(thread, location)? };
         let Some(root) = root else { return Ok(Outcome::Failed("thread_missing")) };
-        let quoted = message.quote.as_ref().and_then(|id| self.places.get(&self.pass.message_key(thread, id)));
-        let mut parts = content::split(item, quoted.map_or(0, |place| place.seq.into()));
+        let quoted = message.quote.as_ref().map(|id| self.pass.message_key(thread, id)).and_then(|key| {
+            self.places.get(&key).map(|place| place.seq.into()).or_else(|| self.copies.get(&key).copied())
+        });
+        let mut parts = content::split(item, quoted.unwrap_or(0));
         if parts.is_empty() {
             return Ok(Outcome::Skipped("empty_message"));
         }
@@ -223,6 +278,12 @@ impl<'p, 'a> Loader<'p, 'a> {
         }
         let Some(key) = self.identify(thread, &parts[0])? else { return Ok(Outcome::Failed("ambiguous_message")) };
         let mut outcome = None;
+        if message.deleted_ms == 0 {
+            self.mark_present(key);
+        } else if !item.placeholder && self.places.contains_key(&key) {
+            self.deleted.insert(key);
+        }
+        parts.truncate(self.known_parts(key, &parts)?);
         while message.edited_ms > 0 && self.places.contains_key(&keys::part(key, parts.len())) {
             parts.push(Part::emptied(item));
         }
@@ -235,7 +296,9 @@ impl<'p, 'a> Loader<'p, 'a> {
                 None => Outcome::Failed("members_differ"),
             }));
         }
-        Ok(outcome.unwrap_or(UNCHANGED))
+        let outcome = outcome.unwrap_or(UNCHANGED);
+        self.note_references(key, message, outcome, location)?;
+        Ok(outcome)
     }
 
     /// Whether a message is older than the archive that decided the conversation's members.
@@ -290,7 +353,7 @@ impl<'p, 'a> Loader<'p, 'a> {
         if message.created_ms < end.earlier_ms {
             self.pass.ledger.lose("out_of_order", location);
         }
-        self.places.insert(command.key, Place { root, seq: end.seq });
+        self.places.insert(command.key, Place { root, seq: end.seq, is_missing: false });
         command.seq = end.seq.into();
         command.also_to_channel = root > 0 && message.also_to_channel;
         self.ends.entry(0).or_default().seq += u32::from(command.also_to_channel);
@@ -310,6 +373,11 @@ impl<'p, 'a> Loader<'p, 'a> {
             return Ok(UNCHANGED);
         }
         if !self.is_importing {
+            if message.has_deleted_files
+                && content::has_surplus_files(part, &MessageContent::read(view, (stream, seq), &row)?)
+            {
+                self.pass.ledger.lose("deleted_after_finish", location);
+            }
             let is_newer =
                 row.is_placeholder() || message.edited_ms > row.edited_ms || content::has_new_files(part, &row);
             return Ok(if is_newer { Outcome::Skipped("changed_after_finish") } else { UNCHANGED });

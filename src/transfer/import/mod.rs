@@ -10,10 +10,15 @@ mod keys;
 pub mod limits;
 mod marks;
 mod members;
+mod message_links;
 mod messages;
 mod people;
+mod preferences;
+mod removals;
 mod run;
+mod settings;
 mod target;
+mod teams;
 mod types;
 mod upload;
 
@@ -22,7 +27,7 @@ pub use jobs::Imports;
 pub use types::{
     AccountMatch, ChannelMatch, FinishRisk, HistoryAdditions, HistoryImportJob, HistoryImportOptions,
     HistoryImportReport, HistoryImportStatus, HistoryUpload, HistoryUploadCreate, ImportPhase, ImportTask, JobState,
-    MatchDecision, MatchReason,
+    MatchDecision, MatchReason, Team,
 };
 
 type Result<T> = std::result::Result<T, holdfast_api::ApiError>;

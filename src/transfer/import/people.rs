@@ -17,6 +17,7 @@ use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, CardField, Role};
 use holdfast_core::view::ViewExt as _;
 use holdfast_core::{erasure, text};
+use holdfast_services::identity::address_hash;
 use holdfast_services::limits::CARD_TEXT_CHARS_MAX;
 use holdfast_services::notifications::mail;
 use matching::{Matcher, Resolution};
@@ -30,10 +31,6 @@ fn key(pass: &Pass<'_>, person: &Person) -> u64 {
     keys::derive(pass.source, &[b"person", person.id.as_bytes()])
 }
 
-fn email_hash(email: &str) -> u64 {
-    if email.trim().is_empty() { 0 } else { keys::derive(0, &[email.trim().to_lowercase().as_bytes()]) }
-}
-
 const fn role(person: &Person) -> Role {
     match person.kind {
         PersonKind::Guest => Role::Guest,
@@ -43,7 +40,7 @@ const fn role(person: &Person) -> Role {
 }
 
 fn link_of(pass: &Pass<'_>, person: &Person, user: u64, is_created: bool) -> ImportedAccount {
-    let (is_placeholder, email_hash) = (pass.archive.placeholders.contains(&person.id), email_hash(&person.email));
+    let (is_placeholder, email_hash) = (pass.archive.placeholders.contains(&person.id), address_hash(&person.email));
     ImportedAccount {
         user,
         is_created,

@@ -1,6 +1,6 @@
 //! One run over an archive: a dry pass that makes the preview, and then the pass that imports.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
 
 use axum::http::StatusCode;
@@ -18,10 +18,11 @@ use holdfast_core::view::ViewExt as _;
 
 use super::files::FileStore;
 use super::limits::SITE_SILENT_MS;
+use super::message_links::{self, MessageLinks};
 use super::target::Target;
 use super::{
     AccountMatch, ChannelMatch, HistoryAdditions, HistoryImportOptions, HistoryImportReport, ImportPhase,
-    MatchDecision, Result, channels, keys, limits, people,
+    MatchDecision, Result, channels, keys, limits, people, teams,
 };
 
 /// What a run reads.
@@ -44,7 +45,14 @@ pub(super) struct Pass<'a> {
     pub(super) source: u64,
     /// No newer archive was imported, so this one's members, reactions and pins are the current ones.
     pub(super) is_newest: bool,
+    /// Every node understands command level 7.
+    pub(super) is_current_version: bool,
+    /// They do not, and the run would show readers more than the source does.
+    needs_current_version: bool,
     pub(super) now_ms: u64,
+    /// The channels of closed teams that stay public.
+    pub(super) public_channels: HashSet<&'a str>,
+    pub(super) links: MessageLinks,
     /// The account of each person. In a dry pass, new accounts have small numbers.
     pub(super) accounts: HashMap<&'a str, u64>,
     /// Those of the accounts that are erased.
@@ -59,6 +67,11 @@ pub(super) struct Pass<'a> {
 impl Pass<'_> {
     pub(super) fn account(&self, person: &str) -> Option<u64> {
         self.accounts.get(person).copied()
+    }
+
+    /// Notes a change that needs command level 7, so that the preview refuses the run without it.
+    pub(super) const fn require_current_version(&mut self) {
+        self.needs_current_version = !self.is_current_version;
     }
 
     /// The key of a message. `thread` is that of its root, or 0.
@@ -94,6 +107,10 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
         zone: zone.clone(),
         newest_ms: input.archive.newest_ms.max(if input.options.latest { 0 } else { known.newest_ms }),
         is_complete: false,
+        public_teams: match &input.options.public_teams {
+            Some(names) => teams::find(input.archive, names)?,
+            None => known.public_teams.clone(),
+        },
     };
     let dry = Target { zone, is_dry: true, ..target.clone() };
     zone_sites(&dry)?;
@@ -109,8 +126,16 @@ pub(super) fn run(target: &Target, input: Input<'_>) -> Result<HistoryImportRepo
         matched_accounts.replace_range(matched_accounts.floor_char_boundary(limits::AUDIT_MATCHES_BYTES_MAX).., "…");
     }
     let (file, format) = (input.name.to_owned(), format_name(input.archive.format).to_owned());
-    let messages = preview.ledger.messages.imported;
-    target.log(Action::Begin(Begin { key, source: source.clone(), file, format, messages, matched_accounts }))?;
+    let (messages, removed_messages) = (preview.ledger.messages.imported, preview.additions.removed_messages);
+    target.log(Action::Begin(Begin {
+        key,
+        source: source.clone(),
+        file,
+        format,
+        messages,
+        matched_accounts,
+        removed_messages,
+    }))?;
     (input.on_begin)()?;
     let report = pass(&target, input, key, &source)?;
     target.log(Action::Complete(key))?;
@@ -147,17 +172,24 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
     let sizes = || (0..archive.channels.len()).map(|channel| archive.message_count(channel));
     let records = (archive.people.len() + archive.channels.len()) as u64 + sizes().sum::<u64>();
     target.begin(if target.is_dry { ImportPhase::Checking } else { ImportPhase::Importing }, records);
+    // A pass copies its ledger for each channel, and changes no count of fields.
+    let mut ledger =
+        Ledger { dropped_fields: BTreeMap::new(), unknown_fields: BTreeMap::new(), ..archive.ledger.clone() };
     let mut pass = Pass {
         target,
         archive,
         options,
         source: key,
         is_newest: archive.newest_ms >= source.newest_ms,
+        is_current_version: holdfast_core::machine::has_fifth_rules(target.view())?,
+        needs_current_version: false,
         now_ms: holdfast_base::clock::now_ms(),
+        public_channels: teams::public_channels(archive, &source.public_teams, &mut ledger),
+        links: MessageLinks::default(),
         accounts: HashMap::new(),
         erased: HashSet::new(),
         files: FileStore::open(target, input.path)?,
-        ledger: archive.ledger.clone(),
+        ledger,
         additions: HistoryAdditions::default(),
         account_matches: Vec::new(),
         channel_matches: Vec::new(),
@@ -165,16 +197,26 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
     if !pass.is_newest {
         pass.ledger.lose("older_archive", input.name);
     }
+    if !source.public_teams.is_empty() {
+        pass.require_current_version();
+    }
     people::import(&mut pass)?;
     channels::import(&mut pass)?;
+    message_links::rewrite(&mut pass)?;
     for name in unreachable_sites(target)? {
         pass.ledger.lose("site_unreachable", name);
     }
-    report(pass, input.disk, sizes().max().unwrap_or(0))
+    let report = report(pass, input.disk, sizes().max().unwrap_or(0))?;
+    Ok(HistoryImportReport { closed_teams: teams::list(archive, &source.public_teams), ..report })
 }
 
 fn report(pass: Pass<'_>, disk: DiskState, largest_channel: u64) -> Result<HistoryImportReport> {
-    let Pass { target, archive, ledger, additions, mut account_matches, mut channel_matches, .. } = pass;
+    let Pass { target, archive, mut ledger, additions, mut account_matches, mut channel_matches, .. } = pass;
+    let read = &archive.ledger;
+    (ledger.dropped_fields, ledger.unknown_fields) = (read.dropped_fields.clone(), read.unknown_fields.clone());
+    // A record that cannot be read may be one of the messages that seem to be missing.
+    let is_damaged = [&read.channels, &read.messages, &read.other].iter().any(|tally| !tally.failed.is_empty());
+    let is_doubtful = !pass.is_newest || is_damaged && ledger.losses.contains_key("removed_as_missing");
     let undecided =
         keep_first(&mut account_matches, |one| one.decision) + keep_first(&mut channel_matches, |one| one.decision);
     let disk_bytes_needed = ledger.messages.imported * limits::DISK_BYTES_PER_MESSAGE
@@ -188,6 +230,8 @@ fn report(pass: Pass<'_>, disk: DiskState, largest_channel: u64) -> Result<Histo
         (undecided > 0, UNDECIDED),
         (disk_bytes_needed > disk_bytes_free, NO_SPACE),
         (exceeds_quota, RefusalCode::FileStoreFull.as_str()),
+        (pass.options.complete && is_doubtful, NOT_COMPLETE),
+        (pass.needs_current_version, RefusalCode::UpgradePending.as_str()),
     ];
     Ok(HistoryImportReport {
         format: archive.format,
@@ -197,6 +241,7 @@ fn report(pass: Pass<'_>, disk: DiskState, largest_channel: u64) -> Result<Histo
         additions,
         account_matches,
         channel_matches,
+        closed_teams: Vec::new(),
         undecided,
         disk_bytes_needed,
         disk_bytes_free,
@@ -218,6 +263,7 @@ fn keep_first<T>(matches: &mut Vec<T>, decision: impl Fn(&T) -> MatchDecision) -
 }
 
 const UNDECIDED: &str = "import_undecided";
+const NOT_COMPLETE: &str = "import_not_complete";
 const NO_SPACE: &str = "import_no_space";
 
 pub(super) fn no_space(needed: u64, free: u64) -> ApiError {
@@ -239,6 +285,10 @@ impl HistoryImportReport {
                 ApiError::new(StatusCode::CONFLICT, UNDECIDED, "Confirm or reject the suggested matches first.")
             }
             NO_SPACE => no_space(self.disk_bytes_needed, self.disk_bytes_free),
+            NOT_COMPLETE => ApiError::new(StatusCode::CONFLICT, NOT_COMPLETE, "This archive cannot be declared complete.")
+                .with_detail("It has records that cannot be read, or is older than an earlier archive. Messages that the source still has could be deleted."),
+            code if code == RefusalCode::UpgradePending.as_str() => ApiError::from(Refusal::from(RefusalCode::UpgradePending))
+                .with_detail("This run applies deletions, edits or settings. Finish the update of all nodes first."),
             _ => ApiError::from(Refusal::from(RefusalCode::FileStoreFull))
                 .with_detail("The files would exceed the quota for all files. Raise it in the settings."),
         })

@@ -47,6 +47,10 @@ pub struct HistoryImportOptions {
     pub source: String,
     /// The archive is the latest export, although an earlier one had a newer message.
     pub latest: bool,
+    /// The archive has everything that the source still has: imported messages and files that it lacks are deleted.
+    pub complete: bool,
+    /// The closed teams, by ID or name, whose public channels stay public. By default, those of the source's last run.
+    pub public_teams: Option<Vec<String>>,
     /// Confirms all suggested account matches with these reasons.
     pub accept: Vec<MatchReason>,
     /// By a person's ID or username in the archive: the username of the account to use, or "" for a new account.
@@ -67,8 +71,10 @@ pub enum MatchReason {
     DifferentEmail,
     /// An earlier run imported the same messages under this account.
     Messages,
-    /// The same username or address, but the person is deactivated in the source and the account is not.
+    /// The same username or address, but only one of the person and the account is deactivated.
     Deactivated,
+    /// Several accounts have the email address.
+    SharedEmail,
     /// An admin chose it.
     Manual,
 }
@@ -123,6 +129,20 @@ pub struct ChannelMatch {
     pub decision: MatchDecision,
 }
 
+/// A Mattermost team or Slack workspace that not every user may join. Its public channels become private by default.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = HistoryTeam)]
+pub struct Team {
+    /// Its ID in the archive.
+    pub id: String,
+    /// Its name.
+    pub name: String,
+    /// The number of its public channels.
+    pub channels: u64,
+    /// They stay public, so everyone but guests can read them.
+    pub is_public: bool,
+}
+
 /// Details of what a run imports.
 #[derive(Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct HistoryAdditions {
@@ -132,6 +152,9 @@ pub struct HistoryAdditions {
     pub replies: u64,
     /// Messages of an earlier run that have changed.
     pub updated_messages: u64,
+    /// Messages of an earlier run that are deleted.
+    #[serde(default)]
+    pub removed_messages: u64,
     /// New reactions.
     pub reactions: u64,
     /// New pins.
@@ -161,6 +184,9 @@ pub struct HistoryImportReport {
     pub account_matches: Vec<AccountMatch>,
     /// At most 5,000, undecided ones first.
     pub channel_matches: Vec<ChannelMatch>,
+    /// At most 5,000.
+    #[serde(default)]
+    pub closed_teams: Vec<Team>,
     /// The number of matches that need a decision.
     pub undecided: u64,
     /// An estimate of the space that each node needs.
@@ -169,7 +195,7 @@ pub struct HistoryImportReport {
     pub disk_bytes_free: u64,
     /// An estimate of the additional memory on this node.
     pub memory_bytes_needed: u64,
-    /// The error codes of what prevents the import: `import_undecided`, `import_no_space`, `file_store_full`.
+    /// The error codes of what prevents the import: `import_undecided`, `import_no_space`, `file_store_full`, `import_not_complete`, `upgrade_pending`.
     pub obstacles: Vec<String>,
 }
 

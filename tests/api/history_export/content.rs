@@ -17,12 +17,12 @@ fn ok(answer: &Answer) -> Value {
     serde_json::from_slice(&answer.body).unwrap_or_default()
 }
 
-async fn send(person: &Person, stream: &str, mut message: Value) -> Value {
+pub(super) async fn send(person: &Person, stream: &str, mut message: Value) -> Value {
     message["client_id"] = client_id().into();
     ok(&person.api.post(&format!("/channels/{stream}/messages"), message).await)
 }
 
-async fn react(person: &Person, stream: &str, seq: u64) {
+pub(super) async fn react(person: &Person, stream: &str, seq: u64) {
     ok(&person.api.put(&format!("/channels/{stream}/messages/{seq}/reactions/%F0%9F%91%8D"), json!({})).await);
 }
 
@@ -96,7 +96,7 @@ async fn integrations(owner: &Person) -> [String; 2] {
     let channel = owner.channel("public", &[]).await;
     owner.invite("guest", &[&channel]).await.say(&channel, "from a guest").await;
     let bot = owner.bot(&[&channel]).await;
-    bot.offer(&channel, json!({})).await;
+    bot.offer(&channel, json!({"user_ids": [owner.id]})).await;
     let hook = ok(&owner.api.post(&format!("/channels/{channel}/webhooks"), json!({"name": "CI"})).await);
     let token = hook["url"].as_str().unwrap().rsplit('/').next().unwrap();
     ok(&owner.api.anonymous().post(&format!("/hooks/{token}"), json!({"text": "build passed"})).await);
@@ -117,6 +117,41 @@ async fn conversations(owner: &Person, member: &Person) {
     ok(&owner.api.post(&format!("/channels/{group}/group-members"), json!({"user_ids": [fourth.id]})).await);
 }
 
+/// A channel with every setting and a link, in which each user has a state of their own.
+async fn settings(owner: &Person, member: &Person) {
+    let channel = owner.channel("announcement", &[member]).await;
+    let at = |rest: &str| format!("/channels/{channel}/{rest}");
+    owner.say(&channel, "read").await;
+    ok(&member.api.post(&at("read"), json!({"seq": 1})).await);
+    owner.say(&channel, &format!("see https://chat.example.lan/c/{channel}?m=1.")).await;
+    ok(&owner.api.put(&at("slow-mode"), json!({"seconds": 30})).await);
+    ok(&owner.api.put(&at("replies"), json!({"allowed": true})).await);
+    ok(&owner.api.put(&at("ai"), json!({"allowed": false})).await);
+    ok(&owner.api.put(&at("adding"), json!({"only_managers_add": true})).await);
+    let put = async |person: &Person, path: &str, body| {
+        let version = person.api.get(path).await.expect(200)["version"].take();
+        ok(&person.api.send(Call::new("PUT", &format!("/api/v1{path}")).json(&body).if_match(&version)).await)
+    };
+    put(owner, &at("keyword-replies"), json!({"rules": [{"keywords": ["假期"], "reply": "See the wiki"}]})).await;
+    put(member, "/me/sidebar", json!({"sections": [{"kind": "favourites", "channel_ids": [channel]}]})).await;
+    ok(&member
+        .api
+        .send(Call::new("PATCH", &format!("/api/v1{}", at("membership"))).json(&json!({"notify": "muted"})))
+        .await);
+    let direct = ok(&member.api.post("/channels/direct", json!({"user_id": member.id})).await)["channel"]["id"].take();
+    ok(&member.api.put(&format!("/channels/{}/closed", direct.as_str().unwrap()), json!({"last_seq": 0})).await);
+}
+
+/// Every kind of message and channel setting. Returns three of the channels, and the secrets of the integrations.
+pub(super) async fn write_everything(owner: &Person, member: &Person) -> ([String; 3], [String; 2]) {
+    profiles(owner, member).await;
+    let channels = [threads(owner, member).await, parts(owner, member).await, polls(owner, member).await];
+    let secrets = integrations(owner).await;
+    conversations(owner, member).await;
+    settings(owner, member).await;
+    (channels, secrets)
+}
+
 /// The fields in the records are exactly those of the schema, so a new field fails here until it is exported.
 fn assert_every_field_is_used(export: &Export) {
     let schema: Value = serde_json::from_slice(&export.parts["schema.json"]).unwrap();
@@ -128,14 +163,15 @@ fn assert_every_field_is_used(export: &Export) {
         ("Channel", "channels", channels),
     ] {
         let used: BTreeSet<_> = records.iter().flat_map(|record| record.as_object().unwrap().keys()).collect();
-        // Only e-discovery writes these.
+        // Only e-discovery and the reader of Slack set these.
         assert_eq!(
             used,
             schema["$defs"][name]["properties"]
                 .as_object()
                 .unwrap()
                 .keys()
-                .filter(|field| !["presses", "removed", "reports", "report_decisions"].contains(&field.as_str()))
+                .filter(|field| !["presses", "removed", "reports", "report_decisions", "has_deleted_files"]
+                    .contains(&field.as_str()))
                 .collect()
         );
         assert_eq!(export.manifest()["counts"][count], records.len());
@@ -146,10 +182,7 @@ fn assert_every_field_is_used(export: &Export) {
 async fn every_kind_of_content_is_exported_in_order_and_without_secrets() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let member = owner.invite("member", &[]).await;
-    profiles(&owner, &member).await;
-    let channels = [threads(&owner, &member).await, parts(&owner, &member).await, polls(&owner, &member).await];
-    let [hook_token, bot_token] = integrations(&owner).await;
-    conversations(&owner, &member).await;
+    let (channels, [hook_token, bot_token]) = write_everything(&owner, &member).await;
     let export = server.export().await;
     assert_every_field_is_used(&export);
     let [threads, parts, polls] = channels.map(|channel| export.messages(&channel));

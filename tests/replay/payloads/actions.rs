@@ -64,5 +64,6 @@ pub(super) fn samples() -> Vec<(&'static str, Command)> {
     ]);
     all.extend(crate::replay::history::actions(ID));
     all.extend(crate::replay::history::merge_steps(ID));
+    all.extend(crate::replay::history::later_steps(ID));
     all
 }

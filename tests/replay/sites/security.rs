@@ -140,7 +140,11 @@ fn concurrent_assignments_leave_one_duty_and_every_site_protects_its_holder() {
     let Ok(Reply::Directory(id)) = sites[2].admin(Command::SetDirectory(new.into())).outcome else {
         panic!("no directory")
     };
-    let link = LinkAccounts { directory: id.0, accounts: vec![Linking { user, person: "person".into() }] };
+    let link = LinkAccounts {
+        directory: id.0,
+        accounts: vec![Linking { user, person: "person".into() }],
+        ..Default::default()
+    };
     assert_eq!(
         sites[2].run(by(owner), Command::LinkAccounts(link)).outcome.unwrap_err().code,
         RefusalCode::DutyHolderProtected

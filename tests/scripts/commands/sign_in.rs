@@ -45,7 +45,11 @@ pub(super) fn command(world: &World, line: &Line) -> Made<(Command, Option<Strin
                 line.number("v")?.unwrap_or(world.view.row::<Link>(Key::Link(UserId(user))).unwrap().unwrap().version);
             Command::SyncDirectory(SyncDirectory { directory, people: vec![Retold { user, version, told }] })
         }
-        "link" => Command::LinkAccounts(LinkAccounts { directory, accounts: vec![Linking { user, person }] }),
+        "link" => Command::LinkAccounts(LinkAccounts {
+            directory,
+            accounts: vec![Linking { user, person }],
+            ..Default::default()
+        }),
         "factor" => {
             let factor = secret.map(|secret| Factor { secret, recovery: vec![Secret::text("r")], ..Factor::default() });
             Command::SetFactor(SetFactor { user, factor })

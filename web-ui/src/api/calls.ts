@@ -70,10 +70,10 @@ export const channels = async () => {
 export const sidebar = () => unwrap(http.GET(`${V1}/me/sidebar`));
 export const unread = () => unwrap(http.GET(`${V1}/me/unread`));
 export const closed = () => unwrap(http.GET(`${V1}/me/closed-conversations`));
-export const browseChannels = (query: string, cursor?: string) =>
+export const browseChannels = (query: string, cursor?: string, archived = false) =>
   unwrap(
     http.GET(`${V1}/channels/browse`, {
-      params: { query: { ...(query ? { query } : {}), ...(cursor ? { cursor } : {}) } },
+      params: { query: { ...(query ? { query } : {}), ...(cursor ? { cursor } : {}), ...(archived && { archived }) } },
     }),
   );
 export const channel = (id: string) =>

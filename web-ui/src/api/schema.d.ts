@@ -4554,7 +4554,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Signs in with what an OpenID provider gave the browser. The session lasts a day. */
+        /** Signs in with what an OpenID provider gave the browser. The session lasts a day, unless the account is from LDAP. */
         post: operations["finish_login_oidc"];
         delete?: never;
         options?: never;
@@ -6148,6 +6148,34 @@ export interface components {
             /** @description How it was created. */
             through: components["schemas"]["CreatedThrough"];
         };
+        /** @description How an OpenID provider finds a person in an LDAP directory. Level 7. */
+        AccountSource: {
+            /**
+             * @description The attribute that has the same value. By default, that of the directory's usernames.
+             * @default
+             */
+            attribute: string;
+            /**
+             * @description The provider checks a second factor, so Holdfast asks for none.
+             * @default false
+             */
+            checks_second_factor: boolean;
+            /**
+             * @description The claim that names the person. Users must not be able to edit it. By default, `preferred_username`.
+             * @default
+             */
+            claim: string;
+            /**
+             * @description The directory.
+             * @default 0
+             */
+            directory_id: string;
+            /**
+             * @description The directory's passwords no longer sign in, except for those who hold a duty.
+             * @default false
+             */
+            passwords_off: boolean;
+        };
         /** @description Changes of a bot's message; what is absent stays. */
         ActionsUpdate: {
             actions?: null | components["schemas"]["MessageActions"];
@@ -7582,10 +7610,17 @@ export interface components {
             account: string;
             /** @description What the account is called. */
             account_display_name: string;
+            /** @description The account's, if it has one for notifications. */
+            account_email?: string;
             /** @description What the directory calls the person. */
             display_name: string;
+            doubt?: null | components["schemas"]["MatchDoubt"];
+            /** @description The person's email address in the directory. */
+            email?: string;
             /** @description The sign-in name in the directory; of an OpenID provider the subject. */
             person: string;
+            /** @description The username that the directory gives the person. */
+            username?: string;
         };
         /** @description What the card of somebody says beside the account. An empty text: nothing. */
         Card: {
@@ -8602,12 +8637,29 @@ export interface components {
          * @enum {string}
          */
         DirectoryKind: "active_directory" | "openldap" | "freeipa" | "oidc";
-        /** @description Which accounts are whose. */
+        /** @description Which accounts are whose. Without `pairs`, `file` or `by_email`, those whose usernames agree. A doubtful match is only listed. */
         DirectoryLinks: {
+            /** @description Link by email address. At an OpenID provider, each account then waits for the first sign-in with its address. */
+            by_email?: boolean | null;
             /** @description Only say what would be done. */
             dry_run?: boolean | null;
-            /** @description Absent: local accounts to the people of their names, but for admins, owners and bots. */
+            /** @description A file of pairs as it is, in Base64: CSV and its kin, `.xlsx`, `.xls`, `.ods`. At most 4 MiB. */
+            file?: string | null;
+            /** @description These pairs. */
             pairs?: components["schemas"]["LinkPair"][] | null;
+        };
+        /** @description What was done, or would be. */
+        DirectoryLinksResult: {
+            /** @description The matches that are not linked: each needs a pair. */
+            doubtful: components["schemas"]["Candidate"][];
+            /** @description The links. */
+            items: components["schemas"]["Candidate"][];
+            /** @description The people who get a new account. */
+            new_accounts: components["schemas"]["Candidate"][];
+            /** @description What is wrong with the file. With anything here, nothing was changed. */
+            problems: components["schemas"]["PairProblem"][];
+            /** @description The accounts that are renamed, so that those people can sign in with their own usernames. */
+            renamed: components["schemas"]["RenamedAccount"][];
         };
         /** @description What an admin says of a directory. What is left out is the preset of its kind. */
         DirectorySettings: {
@@ -8616,6 +8668,8 @@ export interface components {
              * @default
              */
             account: string;
+            /** @default null */
+            accounts: null | components["schemas"]["AccountSource"];
             /**
              * @description Where the people are.
              * @default
@@ -8637,7 +8691,7 @@ export interface components {
              */
             display_name_attribute: string;
             /**
-             * @description What chooses it in `DOMAIN\name` and `name@domain`.
+             * @description What chooses it in `DOMAIN\name` and `name@domain`. OpenID: the domains that are removed from the claim of `accounts`.
              * @default []
              */
             domains: string[];
@@ -8742,7 +8796,7 @@ export interface components {
             people: number;
             standby_trouble?: null | components["schemas"]["DirectoryTrouble"];
             trouble?: null | components["schemas"]["DirectoryTrouble"];
-            /** @description People who could not get in because an account has their name. */
+            /** @description People who could not get in because an account has their name or email address. */
             waiting: components["schemas"]["Candidate"][];
             /** @description What the last sync found that needs attention, although people can sign in. */
             warnings: components["schemas"]["DirectoryWarning"][];
@@ -9854,6 +9908,11 @@ export interface components {
             reactions: number;
             /**
              * Format: int64
+             * @description Messages of an earlier run that are deleted.
+             */
+            removed_messages?: number;
+            /**
+             * Format: int64
              * @description New messages that are replies.
              */
             replies: number;
@@ -9963,6 +10022,11 @@ export interface components {
                 [key: string]: boolean;
             };
             /**
+             * @description The archive has everything that the source still has: imported messages and files that it lacks are deleted.
+             * @default false
+             */
+            complete: boolean;
+            /**
              * @description Only report what would happen.
              * @default false
              */
@@ -9972,6 +10036,11 @@ export interface components {
              * @default false
              */
             latest: boolean;
+            /**
+             * @description The closed teams, by ID or name, whose public channels stay public. By default, those of the source's last run.
+             * @default null
+             */
+            public_teams: string[] | null;
             /**
              * @description A name that distinguishes several servers of the same kind. Use the same name in every run.
              * @default
@@ -10001,6 +10070,8 @@ export interface components {
             additions: components["schemas"]["HistoryAdditions"];
             /** @description At most 5,000, undecided ones first. */
             channel_matches: components["schemas"]["ChannelMatch"][];
+            /** @description At most 5,000. */
+            closed_teams?: components["schemas"]["HistoryTeam"][];
             /**
              * Format: int64
              * @description The space on this node above its reserve.
@@ -10022,7 +10093,7 @@ export interface components {
              * @description An estimate of the additional memory on this node.
              */
             memory_bytes_needed: number;
-            /** @description The error codes of what prevents the import: `import_undecided`, `import_no_space`, `file_store_full`. */
+            /** @description The error codes of what prevents the import: `import_undecided`, `import_no_space`, `file_store_full`, `import_not_complete`, `upgrade_pending`. */
             obstacles: string[];
             /**
              * Format: int64
@@ -10059,6 +10130,10 @@ export interface components {
         HistoryLedger: {
             /** @description Channels and direct conversations. */
             channels: components["schemas"]["HistoryTally"];
+            /** @description The fields that have no equivalent here, as `record.field`, each with the number of records in which it had a value. */
+            dropped_fields?: {
+                [key: string]: number;
+            };
             /** @description What imported records lose, by rule. */
             losses: {
                 [key: string]: components["schemas"]["HistoryFinding"];
@@ -10069,6 +10144,10 @@ export interface components {
             other: components["schemas"]["HistoryTally"];
             /** @description People and bots. */
             people: components["schemas"]["HistoryTally"];
+            /** @description The same for the fields that this version does not know. Beyond 200 names, they are counted as `…`. */
+            unknown_fields?: {
+                [key: string]: number;
+            };
         };
         /** @description The records of one kind. Imported, skipped and failed records add up to the input. */
         HistoryTally: {
@@ -10090,6 +10169,20 @@ export interface components {
             skipped: {
                 [key: string]: components["schemas"]["HistoryFinding"];
             };
+        };
+        /** @description A Mattermost team or Slack workspace that not every user may join. Its public channels become private by default. */
+        HistoryTeam: {
+            /**
+             * Format: int64
+             * @description The number of its public channels.
+             */
+            channels: number;
+            /** @description Its ID in the archive. */
+            id: string;
+            /** @description They stay public, so everyone but guests can read them. */
+            is_public: boolean;
+            /** @description Its name. */
+            name: string;
         };
         /** @description The stored archive. */
         HistoryUpload: {
@@ -10529,7 +10622,7 @@ export interface components {
         LeftOut: {
             person: string;
             /** @enum {string} */
-            reason: "name_taken" | "name_twice" | "no_name" | "no_id" | "not_in_group" | "disabled";
+            reason: "name_taken" | "email_taken" | "name_twice" | "no_name" | "no_id" | "not_in_group" | "disabled";
         };
         /** @description A legal hold. Times are Unix milliseconds. */
         LegalHold: {
@@ -10570,9 +10663,9 @@ export interface components {
         };
         /** @description That an account is somebody's. */
         LinkPair: {
-            /** @description The sign-in name of the account. */
+            /** @description The sign-in name of the account; empty: the person gets a new one. */
             account: string;
-            /** @description The sign-in name in the directory; of an OpenID provider the subject. */
+            /** @description The sign-in name or email address in the directory; of an OpenID provider the subject. */
             person: string;
         };
         /** @description One link to a member. */
@@ -10698,20 +10791,6 @@ export interface components {
                 user: components["schemas"]["User"];
                 /** @description It may look up anyone, and start a direct conversation with them. */
                 writes_to_anyone: boolean;
-            }[];
-        };
-        /** @description A whole list. */
-        List_Candidate: {
-            /** @description The items. */
-            items: {
-                /** @description The sign-in name of the account. */
-                account: string;
-                /** @description What the account is called. */
-                account_display_name: string;
-                /** @description What the directory calls the person. */
-                display_name: string;
-                /** @description The sign-in name in the directory; of an OpenID provider the subject. */
-                person: string;
             }[];
         };
         /** @description A whole list. */
@@ -11943,10 +12022,15 @@ export interface components {
          */
         MatchDecision: "undecided" | "confirmed" | "rejected";
         /**
+         * @description Why a match needs a decision of its own.
+         * @enum {string}
+         */
+        MatchDoubt: "different_email" | "shared_email" | "unverified_email" | "username_only" | "disabled" | "privileged";
+        /**
          * @description Why an account is suggested for a person.
          * @enum {string}
          */
-        MatchReason: "username" | "email" | "different_email" | "messages" | "deactivated" | "manual";
+        MatchReason: "username" | "email" | "different_email" | "messages" | "deactivated" | "shared_email" | "manual";
         /** @description What somebody may do in a channel: the server's rules, so that no client has to know them. */
         May: {
             /** @description Add others. */
@@ -14167,6 +14251,21 @@ export interface components {
             /** @description What, in one English sentence. */
             text: string;
         };
+        /** @description Why a file or one of its rows cannot be used. */
+        PairProblem: {
+            /**
+             * @description A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `cell_missing`,
+             *     `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
+             */
+            code: string;
+            /**
+             * Format: int32
+             * @description The line; 0: the whole file.
+             */
+            line: number;
+            /** @description What stands there. */
+            value: string;
+        };
         /** @description The pair, as this node sees it. */
         PairStatus: {
             /**
@@ -15033,6 +15132,8 @@ export interface components {
             provider_id: string;
             /** @description As at the beginning. */
             redirect_uri: string;
+            /** @description After `second_factor_required`, begin again and add what the app shows, or a recovery code. */
+            second_factor?: string | null;
             /** @description As at the beginning. */
             verifier: string;
         };
@@ -15315,6 +15416,13 @@ export interface components {
          * @enum {string}
          */
         RemainderKind: "messages" | "legal_hold" | "preserved" | "typed_names" | "answers" | "audit_log" | "change_feed" | "disks_and_backups" | "other_sites" | "external" | "memberships";
+        /** @description An account that gives up its username. */
+        RenamedAccount: {
+            /** @description The username that a person of the directory has. */
+            from: string;
+            /** @description Its new one. */
+            to: string;
+        };
         /** @description Replies by all members were turned on or off in an announcement channel. */
         RepliesUpdatedEvent: {
             /** @description Whether all members may reply now. */
@@ -19853,7 +19961,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["List_Candidate"];
+                    "application/json": components["schemas"]["DirectoryLinksResult"];
                 };
             };
             "4XX": components["responses"]["Problem"];
@@ -23959,6 +24067,8 @@ export interface operations {
                 limit?: number;
                 /** @description Where the page before ended. */
                 cursor?: string;
+                /** @description List the archived ones instead. They can be joined and read. */
+                archived?: boolean;
             };
             header?: never;
             path?: never;
@@ -29752,7 +29862,10 @@ export interface operations {
     };
     delete_user_directory: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The link was wrong: also sign out all devices, and remove the username, role, channels, profile, second factor and email address that came with it. */
+                undo?: boolean;
+            };
             header?: never;
             path: {
                 user_id: string;

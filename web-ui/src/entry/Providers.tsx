@@ -10,7 +10,8 @@ import { useSubmit } from "../login/fields";
 import { deviceName } from "../login/LoginPage";
 import { sharedChoice } from "../login/SharedComputer";
 import { ErrorNote, Loading } from "../ui/feedback";
-import { finish, leaveFor, takeBegun } from "./provider";
+import { CodeField } from "./CodeField";
+import { type Begun, finish, leaveFor, takeBegun } from "./provider";
 
 export function Providers({ server }: { server: ServerInfo }) {
   const { t } = useTranslation();
@@ -41,7 +42,7 @@ function Provider({ id, name }: { id: string; name: string }) {
 
 export function ProviderReturn() {
   const { t } = useTranslation();
-  const [failed, setFailed] = useState<{ error: ApiError; wanted: string } | null>(null);
+  const [failed, setFailed] = useState<{ error: ApiError; wanted: string; begun: Begun | null } | null>(null);
   const asked = useRef(false);
   useEffect(() => {
     if (asked.current) return;
@@ -56,11 +57,12 @@ export function ProviderReturn() {
         beginSession(token, begun?.isShared === true);
         window.location.replace(wanted);
       },
-      (cause) => setFailed({ error: toApiError(cause), wanted }),
+      (cause) => setFailed({ error: toApiError(cause), wanted, begun }),
     );
   }, []);
   if (!failed) return <Loading />;
-  const { error, wanted } = failed;
+  const { error, wanted, begun } = failed;
+  if (begun && error.code.startsWith("second_factor_")) return <SecondFactor begun={begun} refusal={error} />;
   return (
     <Frame title={t("entry.failed")}>
       <div className="lg-body">
@@ -74,6 +76,24 @@ export function ProviderReturn() {
           {t("invite.to_login")}
         </Button>
       </div>
+    </Frame>
+  );
+}
+
+function SecondFactor({ begun, refusal }: { begun: Begun; refusal: ApiError }) {
+  const { t } = useTranslation();
+  const [code, setCode] = useState("");
+  const { provider_id, isShared = false, wanted } = begun;
+  const { busy, error, submit } = useSubmit(() => leaveFor(provider_id, isShared, { wanted, second_factor: code }));
+  return (
+    <Frame title={t("login.submit")}>
+      <form className="lg-body" onSubmit={submit}>
+        <CodeField value={code} onChange={setCode} error={null} />
+        <ErrorNote error={error ?? (refusal.code === "second_factor_required" ? null : refusal)} />
+        <Button type="submit" size="md" loading={busy}>
+          {t("login.submit")}
+        </Button>
+      </form>
     </Frame>
   );
 }

@@ -14,16 +14,22 @@ export interface Begun {
   wanted: string;
   /** The user chose "This is a shared computer". */
   isShared?: boolean;
+  /** Holdfast's own code. The provider's serves once, so the sign-in begins again with this one. */
+  second_factor?: string;
 }
 
 /** Where a provider sends people back to. */
 export const redirectUri = (origin = window.location.origin): string => new URL("/login/oidc", origin).href;
 
-export async function leaveFor(provider_id: string, isShared: boolean): Promise<void> {
+export async function leaveFor(
+  provider_id: string,
+  isShared: boolean,
+  again?: Pick<Begun, "wanted" | "second_factor">,
+): Promise<void> {
   const body = { provider_id, redirect_uri: redirectUri() };
   const { url, ...secrets } = await unwrap(http.POST("/api/v1/login/oidc/start", { body }));
   const { pathname, search, hash } = window.location;
-  const begun: Begun = { provider_id, ...secrets, wanted: pathname + search + hash, isShared };
+  const begun: Begun = { provider_id, ...secrets, wanted: pathname + search + hash, isShared, ...again };
   try {
     sessionStorage.setItem(KEY, JSON.stringify(begun));
   } catch {
@@ -50,7 +56,7 @@ export async function finish(begun: Begun | null, answer: URLSearchParams, devic
     const detail = [error, answer.get("error_description")].filter(Boolean).join(": ");
     throw new ApiError({ code: error === "access_denied" ? "provider_denied" : "provider_refused", detail });
   }
-  const { provider_id, verifier, nonce } = begun;
+  const { provider_id, verifier, nonce, second_factor } = begun;
   const body = { provider_id, code, verifier, nonce, redirect_uri: redirectUri(), device, ...(iss ? { iss } : {}) };
-  return unwrap(http.POST("/api/v1/login/oidc", { body }));
+  return unwrap(http.POST("/api/v1/login/oidc", { body: second_factor ? { ...body, second_factor } : body }));
 }

@@ -10,19 +10,16 @@ use holdfast_api::page::List;
 use holdfast_api::peer_forwarding::Forward;
 use holdfast_api::{ApiError, Problem, expect_reply};
 use holdfast_core::chat::{Reply, directories, links};
-use holdfast_core::command::{Command, LinkAccounts, Linking, SetDirectory};
+use holdfast_core::command::{Command, SetDirectory};
 use holdfast_core::event::User;
-use holdfast_core::ids::{DirectoryId, UserId};
+use holdfast_core::ids::DirectoryId;
 use holdfast_core::keys::Key;
-use holdfast_core::refusal::{Refusal, RefusalCode};
 use holdfast_core::rows::{self, DirectoryKind as Kind, DirectorySettings, Secret};
 use holdfast_core::view::ViewExt as _;
-use holdfast_services::directory::preview::{DirectoryTest, LinkPair};
-use holdfast_services::directory::{Candidate, DirectoryState, settings};
+use holdfast_services::directory::preview::DirectoryTest;
+use holdfast_services::directory::{DirectoryState, settings};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-
-use crate::limits::DIRECTORY_CHANGES_MAX;
 
 /// A directory. Its secret is never told.
 #[derive(Serialize, ToSchema)]
@@ -134,11 +131,16 @@ pub(crate) async fn remove(
     Params(how): Params<Removal>,
 ) -> Result<StatusCode, ApiError> {
     let version = directories::one(app.node.projection(), id.0)?.version;
-    if how.force != Some(true) && !accounts_of(&app, id).await?.is_empty() {
+    let is_source = !directories::providers_of(app.node.projection(), id.0)?.is_empty();
+    if is_source || how.force != Some(true) && !accounts_of(&app, id).await?.is_empty() {
         return Err(ApiError::new(
             StatusCode::CONFLICT,
             "directory_in_use",
-            "Some accounts would be unable to sign in.",
+            if is_source {
+                "An OpenID provider takes its accounts from it."
+            } else {
+                "Some accounts would be unable to sign in."
+            },
         ));
     }
     app.act(
@@ -212,49 +214,4 @@ pub(crate) async fn sync(
     let row = directories::one(app.node.projection(), id.0)?;
     app.directories.sync(&row, body.confirm).await?;
     Ok(axum::Json(shown(&app, &row)).into_response())
-}
-
-/// Which accounts are whose.
-#[derive(Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct DirectoryLinks {
-    /// Only say what would be done.
-    dry_run: Option<bool>,
-    /// Absent: local accounts to the people of their names, but for admins, owners and bots.
-    pairs: Option<Vec<LinkPair>>,
-}
-
-/// Gives accounts to people of a directory. Their passwords are gone, and their devices are signed out.
-#[utoipa::path(post, path = "/admin/directories/{directory_id}/links", tag = "directories", request_body = DirectoryLinks, security(("bearer" = [])),
-    params(("directory_id" = String, Path)), responses((status = 200, body = List<Candidate>), (status = "4XX", body = Problem)))]
-pub(crate) async fn link(
-    State(app): State<App>,
-    Admin(caller): Admin,
-    Place(id): Place<DirectoryId>,
-    Json(body): Json<DirectoryLinks>,
-) -> Result<axum::Json<List<Candidate>>, ApiError> {
-    let row = directories::one(app.node.projection(), id.0)?;
-    let (accounts, items): (Vec<_>, Vec<_>) = app.directories.links(row, body.pairs).boxed().await?.into_iter().unzip();
-    if body.dry_run != Some(true) {
-        for some in accounts.chunks(DIRECTORY_CHANGES_MAX) {
-            app.act(caller, Command::LinkAccounts(LinkAccounts { directory: id.0, accounts: some.to_vec() })).await?;
-        }
-        app.directories.linked(id.0, &items);
-    }
-    Ok(axum::Json(List { items }))
-}
-
-/// Makes an account a local one again. It has no password until an admin sets one.
-#[utoipa::path(delete, path = "/users/{user_id}/directory", tag = "directories", security(("bearer" = [])),
-    params(("user_id" = String, Path)), responses((status = 204), (status = "4XX", body = Problem)))]
-pub(crate) async fn unlink(
-    State(app): State<App>,
-    Admin(caller): Admin,
-    Place(id): Place<UserId>,
-) -> Result<StatusCode, ApiError> {
-    app.node.projection().row::<rows::User>(Key::User(id))?.ok_or(Refusal::from(RefusalCode::UserNotFound))?;
-    let directory = links::of(app.node.projection(), id)?.map_or(0, |link| link.directory);
-    let accounts = vec![Linking { user: id.0, ..Linking::default() }];
-    app.act(caller, Command::LinkAccounts(LinkAccounts { directory, accounts })).await?;
-    Ok(StatusCode::NO_CONTENT)
 }

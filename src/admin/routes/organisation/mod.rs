@@ -4,6 +4,7 @@ pub(crate) mod admin_channels;
 pub(crate) mod approvals;
 pub(crate) mod audit;
 pub(crate) mod directories;
+pub(crate) mod directory_links;
 pub(crate) mod email;
 mod feed;
 pub(crate) mod history_export;
@@ -40,8 +41,8 @@ pub(super) fn router<const DESCRIBED: bool>() -> OpenApiRouter<AdminState> {
         .routes(routes!(directories::accounts))
         .routes(routes!(directories::test))
         .routes(routes!(directories::sync))
-        .routes(routes!(directories::link))
-        .routes(routes!(directories::unlink))
+        .routes(routes!(directory_links::link))
+        .routes(routes!(directory_links::unlink))
         .routes(routes!(email::one, email::update))
         .routes(routes!(email::test))
         .routes(routes!(syslog::settings, syslog::update))

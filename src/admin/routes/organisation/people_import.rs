@@ -233,6 +233,9 @@ fn read(app: &App, caller: Caller, body: &PeopleImport, people_max: usize) -> Re
         Err(error) => return Ok(error.into()),
     };
     let rules = notices::mail_rules(view)?;
+    let addresses = holdfast_services::identity::Addresses::read(view)?;
+    let is_unclaimed =
+        |user: &rows::User| Ok(user.must_change_password && user.password_hash.is_empty() && !user.disabled);
     let terms = Terms {
         role: body.role,
         acting,
@@ -242,6 +245,11 @@ fn read(app: &App, caller: Caller, body: &PeopleImport, people_max: usize) -> Re
         has_details: is_pair_current(app),
         is_taken: &|name| app.names.is_taken(view, name),
         find_account: &|name| app.names.find(view, name),
+        find_unclaimed: &|typed| {
+            let found =
+                addresses.find(view, (holdfast_services::identity::address_hash(typed), None), &is_unclaimed)?;
+            Ok(found.map(|found| found.account))
+        },
         check_email: &|typed| match mail::allowed(&rules.settings, typed) {
             Some(address) => EmailVerdict::Valid(address.to_string()),
             None if smtp::address(typed).is_some() => EmailVerdict::OtherDomain,

@@ -73,6 +73,8 @@ pub(crate) struct BrowseParams {
     limit: Option<usize>,
     /// Where the page before ended.
     cursor: Option<String>,
+    /// List the archived ones instead. They can be joined and read.
+    archived: Option<bool>,
 }
 
 /// Public and announcement channels that one may join.
@@ -88,15 +90,27 @@ pub(crate) async fn browse(
     }
     let (after, collector) = (page::cursor(params.cursor.as_deref())?, Collector::new(page::limit(params.limit)?));
     let search = NameSearch::new(params.query.as_deref());
-    app.look(move |app| open_channels(app, &search, (after, collector))).await.map(axum::Json)
+    app.look(move |app| open_channels(app, &search, params.archived == Some(true), (after, collector)))
+        .await
+        .map(axum::Json)
 }
 
 /// A page of the channels that are open to all.
-fn open_channels(app: &App, search: &NameSearch, page: (u64, Collector<Channel>)) -> Result<Page<Channel>, ApiError> {
+fn open_channels(
+    app: &App,
+    search: &NameSearch,
+    archived: bool,
+    page: (u64, Collector<Channel>),
+) -> Result<Page<Channel>, ApiError> {
     let view = app.node.projection();
     let keys = |from| Key::Channel(ChannelId(from))..=Key::Channel(ChannelId(u64::MAX));
     let look = |id, row: &rows::Channel| {
-        if !is_open(row.kind()) || row.archived || !search.finds(&[&row.name]) {
+        let is_listed = if archived {
+            holdfast_core::chat::history::is_open_archive(view, row)?
+        } else {
+            is_open(row.kind()) && !row.archived
+        };
+        if !is_listed || !search.finds(&[&row.name]) {
             return Ok(Continue(None));
         }
         let head = view.row::<rows::ChannelHead>(Key::ChannelHead(ChannelId(id)))?.unwrap_or_default();

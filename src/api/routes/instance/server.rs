@@ -96,6 +96,13 @@ pub(crate) async fn server(State(app): State<App>) -> Result<axum::Json<ServerIn
     let locale = if set_up { settings.default_locale.clone() } else { "en".to_owned() };
     let (providers, others): (Vec<_>, Vec<_>) =
         directories::all(app.node.projection())?.into_iter().partition(|one| one.is_provider());
+    let is_off = |id| {
+        providers
+            .iter()
+            .flat_map(|one| &one.settings.accounts)
+            .any(|source| source.directory_id == id && source.passwords_off)
+    };
+    let others = Vec::from_iter(others.into_iter().filter(|one| !is_off(one.id)));
     Ok(axum::Json(ServerInfo {
         name: "holdfast",
         version: env!("CARGO_PKG_VERSION"),

@@ -239,7 +239,7 @@ fn channels(asker: &Asker<'_, Projection>, name: &NameSearch) -> Result<Vec<Chan
     for id in asker.names.channels(name) {
         let Some(row) = view.row::<rows::Channel>(Key::Channel(id))? else { continue };
         let seat = Seat::find(view, &row, (UserId(asker.user.id), asker.user.role()))?;
-        if seat.see().is_ok() && (seat.read().is_ok() || !row.archived) {
+        if seat.read().is_ok() || holdfast_core::access::may_join(view, &row, &seat)?.is_ok() {
             let head = view.row::<rows::ChannelHead>(Key::ChannelHead(id))?.unwrap_or_default();
             found.push(pictures::shown(view, &row, &head)?);
         }

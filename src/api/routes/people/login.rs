@@ -150,7 +150,12 @@ async fn by_directory(app: &App, login: &Login, address: IpAddr) -> Result<Optio
     let view = app.node.projection();
     let user = app.names.find(view, &login.username)?;
     let link = user.as_ref().map(|user| links::of(view, UserId(user.id))).transpose()?;
-    if link == Some(None) || !(1..=PASSWORD_BYTES_MAX).contains(&login.password.len()) || login.password.contains('\0')
+    // An imported account has no password, and must not hide its namesake in the directory.
+    let has_password =
+        user.as_ref().is_some_and(|user| !user.password_hash.is_empty() || user.role() == rows::Role::Bot);
+    if link == Some(None) && has_password
+        || !(1..=PASSWORD_BYTES_MAX).contains(&login.password.len())
+        || login.password.contains('\0')
     {
         return Ok(None);
     }
@@ -222,7 +227,7 @@ pub(crate) async fn start(
     app.directories.start(body.provider_id, &body.redirect_uri).await.map(axum::Json)
 }
 
-/// Signs in with what an OpenID provider gave the browser. The session lasts a day.
+/// Signs in with what an OpenID provider gave the browser. The session lasts a day, unless the account is from LDAP.
 #[utoipa::path(post, path = "/login/oidc", tag = "account", request_body = ProviderLogin,
     responses((status = 200, body = SignedIn), (status = "4XX", body = Problem)))]
 pub(crate) async fn finish(
@@ -234,5 +239,10 @@ pub(crate) async fn finish(
     audited(&app, ("", address), has_try(&app, &name, address))?;
     let user = counted(&app, (&name, address), Box::pin(app.directories.finish(&body)).await);
     let user = audited(&app, ("", address), user)?;
+    if app.directories.leaves_second_factor(&body, user)? {
+        let username = app.node.projection().row::<rows::User>(Key::User(user))?.unwrap_or_default().username.clone();
+        let passed = two_factor::pass(&app, Caller::signing_in(user, address), body.second_factor.as_deref()).await;
+        audited(&app, (&username, address), passed)?;
+    }
     sign_in(&app, (user, address), &body.device.unwrap_or_default()).await.map(axum::Json)
 }

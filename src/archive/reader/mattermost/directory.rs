@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use holdfast_base::input::calls::is_unspaced;
 use holdfast_services::incoming_webhooks::history;
 
-use super::read_file;
+use super::{fields, members, read_file};
 use crate::ArchiveError;
 use crate::container::WHOLE;
 use crate::ledger::clip_label;
@@ -52,7 +52,13 @@ impl Directory {
             "user" | "bot" => self.read_person(collector, &body, kind == "bot", location)?,
             "channel" | "direct_channel" => {
                 match if kind == "channel" { team_channel(&body) } else { direct_channel(&body) } {
-                    Some(channel) => self.pending.push((channel, location.line)),
+                    Some(mut channel) => {
+                        if let Some(all) = &mut channel.members {
+                            members::read_direct(&mut collector.ledger, &body, all);
+                        }
+                        fields::CHANNEL.report(&mut collector.ledger, &body);
+                        self.pending.push((channel, location.line));
+                    }
                     None => count_malformed(&mut collector.ledger.channels, record, location),
                 }
             }
@@ -100,9 +106,11 @@ impl Directory {
             is_guest |= has_role(&team, "team_guest");
             for channel in team.objects("channels") {
                 let Some(channel_id) = channel_id(&team.text("name"), &channel.text("name")) else { continue };
-                let member = Member { person: id.clone(), manager: has_role(&channel, "channel_admin") };
+                let manager = has_role(&channel, "channel_admin");
+                let member = Member { manager, ..members::read(&mut collector.ledger, id.clone(), &channel) };
                 self.members.entry(channel_id).or_default().push(member);
             }
+            fields::TEAM_SEAT.report(&mut collector.ledger, &team);
         }
         if has_role(user, "system_admin") {
             collector.ledger.lose("admin_role", &id);
@@ -123,6 +131,7 @@ impl Directory {
             profile: content::profile(&[("title", &user.text("position"))]),
             picture: user.first_text(&["profile_image"]).map(|path| read_file(collector, &path)).transpose()?,
         };
+        fields::USER.report(&mut collector.ledger, user);
         collector.add_person(person, location);
         Ok(())
     }
@@ -138,14 +147,20 @@ impl Directory {
         }
         let lists_members = !self.members.is_empty();
         for (mut channel, line) in std::mem::take(&mut self.pending) {
-            if let Some((team, _)) = channel.id.split_once('/') {
+            let team_id = channel.id.split_once('/').map(|(team, _)| team.to_owned());
+            if team_id.is_some() {
                 channel.members = self.members.remove(&channel.id).or_else(|| lists_members.then(Vec::new));
-                if channel.kind == ChannelKind::Public && !self.teams.get(team).is_some_and(|team| team.is_open) {
-                    channel.kind = ChannelKind::Private;
-                    collector.ledger.lose("closed_team_channel", &channel.id);
-                }
             }
-            collector.add_channel(channel, Location { file, line });
+            let index = collector.add_channel(channel, Location { file, line });
+            let Some(id) = team_id.filter(|_| collector.channels[index].kind == ChannelKind::Public) else { continue };
+            match self.teams.get(&id) {
+                Some(team) if team.is_open => {}
+                team => collector.close_channel(
+                    index,
+                    (&id, team.map_or(&id, |team| &team.display_name)),
+                    "closed_team_channel",
+                ),
+            }
         }
         Ok(())
     }
@@ -220,7 +235,7 @@ fn conversation<'a>(usernames: impl Iterator<Item = Cow<'a, str>>) -> Option<Cha
     };
     let escape = |name: &String| name.replace('%', "%25").replace(',', "%2c").replace('/', "%2f");
     let id = format!("direct:{}", people.iter().map(escape).collect::<Vec<_>>().join(","));
-    let members = people.into_iter().map(|person| Member { person, manager: false }).collect();
+    let members = people.into_iter().map(|person| Member { person, ..Member::default() }).collect();
     Some(Channel { id, kind, members: Some(members), ..Channel::default() })
 }
 

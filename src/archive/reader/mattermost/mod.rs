@@ -3,7 +3,10 @@
 //! The file is read twice, first for people and channels and then for posts, so the order of its lines does not matter.
 
 mod directory;
+mod fields;
+mod members;
 mod posts;
+mod references;
 
 use self::directory::Directory;
 use super::collector::{Collector, count_malformed};
@@ -22,6 +25,7 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<(
         if is_post(record) { Ok(()) } else { directory.read_line(collector, record, location) }
     })?;
     directory.add_channels(collector, file)?;
+    directory.qualify_names(collector);
     collector.read_records(file, Layout::Lines, |collector, record, location| {
         if !is_post(record) {
             return Ok(());
@@ -37,8 +41,9 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<(
             "post" => directory.find_channel(collector, &post, location),
             _ => directory::find_direct_channel(collector, &post, location),
         };
-        posts::Thread { collector, queue, location, json }.read(&post, channel)
+        posts::Thread { collector, queue, location, json, team: &post.text("team") }.read(&post, channel)
     })?;
+    // Posts may have added channels. Names that have their team already are no longer shared.
     directory.qualify_names(collector);
     Ok(())
 }

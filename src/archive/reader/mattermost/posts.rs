@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_base::input::calls;
 use holdfast_services::incoming_webhooks::history;
 
-use super::read_file;
+use super::{fields, read_file, references};
 use crate::ArchiveError;
 use crate::limits::ARCHIVE_MESSAGE_BYTES_MAX;
 use crate::model::{Everyone, Mark, Message, PersonKind};
@@ -22,6 +22,8 @@ pub(super) struct Thread<'a, 'c> {
     pub(super) location: Location<'a>,
     /// The post as JSON.
     pub(super) json: &'a str,
+    /// Empty for a direct post.
+    pub(super) team: &'a str,
 }
 
 impl Thread<'_, '_> {
@@ -86,14 +88,18 @@ impl Thread<'_, '_> {
 
     fn convert_content(&mut self, post: &Object<'_>) -> Result<Option<Message>, ArchiveError> {
         let props = post.object("props");
-        let mut text = history::convert_markdown(&post.text("message"));
+        let text = history::convert_markdown(&post.text("message"));
+        let mut text = references::resolve(self.collector, self.team, text, self.location);
         let cards = content::parse_cards(self.collector, props.raw("attachments"), self.location);
         content::append_cards(self.collector, &mut text, "attachments", cards, self.location);
         if let Some(card) = props.first_text(&["card"]) {
             text = format!("{text}\n{}", history::convert_markdown(&card));
         }
-        let paths = post.objects("attachments").filter_map(|attachment| attachment.first_text(&["path"]));
-        let files = paths.map(|path| read_file(self.collector, &path)).collect::<Result<_, _>>()?;
+        let mut files = Vec::new();
+        for attachment in post.objects("attachments") {
+            files.extend(attachment.first_text(&["path"]).map(|path| read_file(self.collector, &path)).transpose()?);
+            fields::ATTACHMENT.report(&mut self.collector.ledger, &attachment);
+        }
         let (created_ms, edited_ms) = (post.number("create_at"), post.number("edit_at"));
         let mut message = Message { text, files, created_ms, edited_ms, ..Message::default() };
         if content::is_empty(&message) {
@@ -111,6 +117,7 @@ impl Thread<'_, '_> {
                 &reaction.text("user").to_lowercase(),
                 self.location,
             );
+            fields::REACTION.report(&mut self.collector.ledger, &reaction);
         }
         message.reactions = reactions.list;
         for _ in post.list("flagged_by") {
@@ -119,6 +126,8 @@ impl Thread<'_, '_> {
         if message.text.contains('@') {
             self.find_mentions(&mut message);
         }
+        fields::PROPS.report(&mut self.collector.ledger, &props);
+        fields::POST.report(&mut self.collector.ledger, post);
         Ok(Some(message))
     }
 

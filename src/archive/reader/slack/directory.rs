@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use super::text::Converter;
-use super::{is_upload, parse_ms, parse_ts};
+use super::{fields, is_upload, parse_ms, parse_ts};
 use crate::ArchiveError;
 use crate::container::paths;
 use crate::model::{Channel, ChannelKind, Mark, Member, Person, PersonKind};
@@ -15,7 +15,9 @@ use crate::reader::records::{Layout, Location};
 const GRID_USERS: &str = "org_users.json";
 pub(super) const USER_LISTS: [&str; 2] = [GRID_USERS, "users.json"];
 /// The public list is last, so that a channel in two lists is private.
-pub(super) const CHANNEL_LISTS: [(&str, ChannelKind); 4] = [
+pub(super) const CHANNEL_LISTS: [(&str, ChannelKind); 5] = [
+    // The comments on canvases.
+    ("file_conversations.json", ChannelKind::Private),
     ("dms.json", ChannelKind::Direct),
     ("mpims.json", ChannelKind::Group),
     ("groups.json", ChannelKind::Private),
@@ -127,6 +129,8 @@ impl Directory {
             ]),
             ..Person::default()
         };
+        fields::USER.report(&mut collector.ledger, user);
+        fields::PROFILE.report(&mut collector.ledger, &profile);
         collector.add_person(person, location);
     }
 
@@ -150,17 +154,17 @@ impl Directory {
         listed_as: ChannelKind,
         location: Location<'_>,
     ) {
-        let mut channel = convert_channel(collector, record, listed_as);
-        let workspace = paths::folder(location.file);
-        if !collector.channel_index.contains_key(&channel.id) {
-            self.workspaces
-                .push((collector.channels.len(), paths::file_name(workspace.trim_end_matches('/')).to_owned()));
-            if self.is_grid && channel.kind == ChannelKind::Public {
-                channel.kind = ChannelKind::Private;
-                collector.ledger.lose("grid_workspace_channel", &channel.name);
+        let channel = convert_channel(collector, record, listed_as);
+        let (workspace, is_new) = (paths::folder(location.file), !collector.channel_index.contains_key(&channel.id));
+        let index = collector.add_channel(channel, location);
+        if is_new {
+            let name = paths::file_name(workspace.trim_end_matches('/'));
+            self.workspaces.push((index, name.to_owned()));
+            if self.is_grid && collector.channels[index].kind == ChannelKind::Public {
+                let name = if name.is_empty() { "Enterprise Grid" } else { name };
+                collector.close_channel(index, (&name.to_lowercase(), name), "grid_workspace_channel");
             }
         }
-        let index = collector.add_channel(channel, location);
         let misread = paths::misread_names(&record.text("name")).into_iter().map(Into::into);
         for name in [record.text("id"), record.text("name")].into_iter().chain(misread) {
             let owner = self.folders.entry(paths::compose(format!("{workspace}{name}/"))).or_insert(Some(index));
@@ -170,6 +174,7 @@ impl Directory {
             let mark = Mark { person: pin.text("user").into(), at_ms: parse_ms(pin.raw("created")) };
             Some(((index, parse_ts(pin.raw("id"))?), mark))
         }));
+        fields::CHANNEL.report(&mut collector.ledger, record);
     }
 }
 
@@ -184,7 +189,7 @@ fn convert_channel(collector: &mut Collector<'_>, record: &Object<'_>, listed_as
         ChannelKind::Public if record.flag("is_private") || record.flag("is_im") => ChannelKind::Private,
         kind => kind,
     };
-    let members = record.texts("members").map(|person| Member { person: person.into(), manager: false });
+    let members = record.texts("members").map(|person| Member { person: person.into(), ..Member::default() });
     let mut channel = Channel {
         id: record.text("id").into(),
         kind,

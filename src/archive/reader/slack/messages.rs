@@ -2,8 +2,7 @@
 
 use super::directory::{Directory, SLACKBOT};
 use super::text::Converter;
-use super::{format_ts, parse_ms, parse_ts};
-use crate::ArchiveError;
+use super::{fields, format_ts, parse_ms, parse_ts};
 use crate::container::paths;
 use crate::limits::ARCHIVE_MESSAGE_BYTES_MAX;
 use crate::model::{File, Mark, Message, PersonKind, Reaction};
@@ -12,6 +11,7 @@ use crate::reader::content::{self, Reactions};
 use crate::reader::json::Object;
 use crate::reader::ordering::{Placement, Queue};
 use crate::reader::records::Location;
+use crate::{ArchiveError, Deletion};
 
 /// Reads one record of a day's file.
 pub(super) struct Reader<'a, 'c> {
@@ -20,10 +20,12 @@ pub(super) struct Reader<'a, 'c> {
     pub(super) location: Location<'a>,
 }
 
+const DELETED: &str = "deleted_message";
+
 /// The rule that skips a subtype. An unknown subtype is imported.
 fn skip_rule(subtype: &str) -> Option<&'static str> {
     match subtype {
-        "tombstone" | "message_deleted" => Some("deleted_message"),
+        "tombstone" | "message_deleted" => Some(DELETED),
         "message_changed" | "message_replied" => Some("edit_record"),
         "bot_add" | "bot_remove" | "bot_enable" | "bot_disable" | "pinned_item" | "unpinned_item" | "mpdm_move" => {
             Some("system_notice")
@@ -45,12 +47,26 @@ impl Reader<'_, '_> {
         };
         tally.input += 1;
         match (skip_rule(&record.text("subtype")), channel) {
+            (Some(DELETED), Some(channel)) => {
+                tally.skip(DELETED, self.location);
+                self.note_deletion(&record, channel, time_us);
+            }
             (Some(rule), _) => tally.skip(rule, self.location),
             (None, None) => tally.fail("unknown_channel", self.location),
             _ if json.len() > ARCHIVE_MESSAGE_BYTES_MAX => tally.fail("message_too_large", self.location),
             (None, Some(channel)) => return self.convert(queue, &record, channel, time_us),
         }
         Ok(())
+    }
+
+    /// A tombstone takes the place of its message. A `message_deleted` record has a time of its own, and names the message.
+    fn note_deletion(&mut self, record: &Object<'_>, channel: usize, time_us: u64) {
+        let (original, previous) = (record.object("original"), record.object("previous_message"));
+        let named = [record.raw("deleted_ts"), record.raw("original_ts"), original.raw("ts"), previous.raw("ts")];
+        let time_us = named.into_iter().find_map(parse_ts).unwrap_or(time_us);
+        let root_us = [record, &original, &previous].into_iter().find_map(|one| parse_ts(one.raw("thread_ts")));
+        let deletion = Deletion { id: format_ts(time_us), thread: root_us.filter(|us| *us != time_us).map(format_ts) };
+        self.collector.deletions.entry(channel).or_default().push(deletion);
     }
 
     fn convert(
@@ -60,11 +76,12 @@ impl Reader<'_, '_> {
         channel: usize,
         time_us: u64,
     ) -> Result<(), ArchiveError> {
-        let body = Message {
-            files: self.files(record)?,
-            ..Converter::new(self.collector).convert_message(record, self.location)
-        };
+        let mut body = Converter::new(self.collector).convert_message(record, self.location);
+        self.add_files(record, &mut body)?;
         if content::is_empty(&body) {
+            if body.has_deleted_files {
+                self.note_deletion(record, channel, time_us);
+            }
             self.collector.ledger.messages.skip("empty_message", self.location);
             return Ok(());
         }
@@ -92,6 +109,7 @@ impl Reader<'_, '_> {
             root_author: &record.first_text(&["parent_user_id"]).unwrap_or_else(|| record.object("root").text("user")),
             placeholder: false,
         };
+        fields::MESSAGE.report(&mut self.collector.ledger, record);
         queue.push(message, &placement)
     }
 
@@ -125,6 +143,7 @@ impl Reader<'_, '_> {
             if reaction.number("count") > reaction.texts("users").count() as u64 {
                 self.collector.ledger.lose("reaction_users_missing", self.location);
             }
+            fields::REACTION.report(&mut self.collector.ledger, &reaction);
         }
         reactions.list
     }
@@ -139,13 +158,13 @@ impl Reader<'_, '_> {
         Some(Mark { person, at_ms: at_ms.max(time_us / 1_000) })
     }
 
-    fn files(&mut self, record: &Object<'_>) -> Result<Vec<File>, ArchiveError> {
+    fn add_files(&mut self, record: &Object<'_>, message: &mut Message) -> Result<(), ArchiveError> {
         // A comment repeats the file of an earlier message.
         let has_single = record.list("files").next().is_none() && record.text("subtype") != "file_comment";
-        let mut files = Vec::new();
         for source in record.objects("files").chain(Object::parse(record.raw("file")).filter(|_| has_single)) {
             if source.text("mode") == "tombstone" {
                 self.collector.ledger.lose("deleted_file", self.location);
+                message.has_deleted_files = true;
                 continue;
             }
             let name = source.first_text(&["name", "title", "id"]).unwrap_or("file".into()).into();
@@ -157,17 +176,22 @@ impl Reader<'_, '_> {
             if ![0, file.bytes].contains(&source.number("size")) {
                 self.collector.ledger.lose("file_size_differs", self.location);
             }
-            files.push(file);
+            fields::FILE.report(&mut self.collector.ledger, &source);
+            message.files.push(file);
         }
-        Ok(files)
+        Ok(())
     }
 
-    /// Tools store a file as `__uploads/<id>/<name>` or `<channel>/attachments/<id>-<name>`, and may change its name.
+    /// Tools store a file as `__uploads/<id>/<name>` or `attachments/<id>-<name>`, also below the channel, and may change its name.
     fn find_upload(&self, id: &str, name: &str) -> Option<String> {
         let (container, channel) = (self.collector.container, paths::folder(self.location.file));
         let workspace = paths::folder(channel.trim_end_matches('/'));
-        let prefixes =
-            [format!("__uploads/{id}/"), format!("{workspace}__uploads/{id}/"), format!("{channel}attachments/{id}-")];
+        let prefixes = [
+            format!("__uploads/{id}/"),
+            format!("{workspace}__uploads/{id}/"),
+            format!("{channel}attachments/{id}-"),
+            format!("{workspace}attachments/{id}-"),
+        ];
         prefixes.iter().find_map(|prefix| {
             let exact = Some(paths::compose(format!("{prefix}{name}"))).filter(|path| container.size(path).is_some());
             exact.or_else(|| container.names_with_prefix(prefix).next().map(str::to_owned))

@@ -3,7 +3,9 @@
 //! An export of Enterprise Grid has the same lists again in a folder for each workspace.
 
 mod directory;
+mod fields;
 mod messages;
+mod rich_text;
 mod text;
 
 use self::directory::{CHANNEL_LISTS, Directory, USER_LISTS};

@@ -5,12 +5,18 @@ use std::collections::BTreeMap;
 use holdfast_services::incoming_webhooks::history;
 use serde_json::{Value, json};
 
+use super::{format_ts, parse_ts, rich_text};
 use crate::ledger::clip_label;
-use crate::model::{ChannelKind, Everyone, Message, PersonKind};
+use crate::model::{ChannelKind, Everyone, Link, Message, PersonKind};
 use crate::reader::collector::Collector;
 use crate::reader::content;
 use crate::reader::json::Object;
 use crate::reader::records::Location;
+
+/// What precedes the channel's ID in the URL of a channel or message.
+const ARCHIVES: &str = ".slack.com/archives/";
+/// Bytes of a display name that stands for a mention.
+const MENTION_BYTES_MAX: usize = 80;
 
 pub(super) struct Converter<'a, 'c> {
     collector: &'a mut Collector<'c>,
@@ -29,19 +35,31 @@ impl<'a, 'c> Converter<'a, 'c> {
     pub(super) fn convert_message(mut self, record: &Object<'_>, location: Location<'_>) -> Message {
         let source = record.first_text(&["text"]).unwrap_or_else(|| record.object("comment").text("comment"));
         let mut text = String::new();
-        // Rich text repeats `text`. Beside other blocks, `text` is only for notifications.
-        if source.is_empty() || record.objects("blocks").any(|block| block.text("type") != "rich_text") {
-            self.append_cards(&mut text, record, "blocks", location);
+        for block in content::parse_cards(self.collector, record.raw("blocks"), location) {
+            match rich_text::render(&mut self, &block) {
+                Some(rendered) => text.extend([if text.is_empty() { "" } else { "\n" }, &rendered]),
+                // `text` has the whole of what a person wrote.
+                None if block["type"] == "rich_text" && !source.is_empty() => {
+                    text.clear();
+                    break;
+                }
+                None => self.append_cards(&mut text, vec![block], "blocks", location),
+            }
         }
-        if text.is_empty() {
+        // Beside blocks, `text` is only for notifications.
+        if text.trim().is_empty() {
             text = self.convert_text(&source);
         }
-        self.append_cards(&mut text, record, "attachments", location);
+        let attachments = content::parse_cards(self.collector, record.raw("attachments"), location);
+        self.append_cards(&mut text, attachments, "attachments", location);
         if self.has_file_url && !record.has("file") {
             self.collector.ledger.lose("file_link", location);
         }
+        let mut links = find_links(&text);
+        self.collector.note_links(&mut links);
         Message {
             text,
+            links,
             mentions: content::mentions(self.mentions),
             mentions_everyone: self.everyone,
             ..Message::default()
@@ -52,11 +70,11 @@ impl<'a, 'c> Converter<'a, 'c> {
         convert_quotes(&history::convert_mrkdwn(&self.resolve(text)))
     }
 
-    fn append_cards(&mut self, text: &mut String, record: &Object<'_>, field: &str, location: Location<'_>) {
-        let mut cards = content::parse_cards(self.collector, record.raw(field), location);
+    fn append_cards(&mut self, text: &mut String, mut cards: Vec<Value>, field: &str, location: Location<'_>) {
         let is_preview = |card: &mut Value| {
             !text.is_empty()
                 && card["is_share"] != true
+                && (card["is_msg_unfurl"] != true || card["private_channel_prompt"] == true)
                 && ["from_url", "original_url", "app_unfurl_url"].iter().any(|name| card.get(name).is_some())
         };
         for _ in cards.extract_if(.., is_preview) {
@@ -85,7 +103,7 @@ impl<'a, 'c> Converter<'a, 'c> {
     }
 
     /// Replaces `<@U…>`, `<#C…>` and links to files. Other markup stays.
-    fn resolve(&mut self, text: &str) -> String {
+    pub(super) fn resolve(&mut self, text: &str) -> String {
         let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_';
         let mut parts = text.split('<');
         let mut resolved = parts.next().unwrap_or_default().to_owned();
@@ -116,32 +134,59 @@ impl<'a, 'c> Converter<'a, 'c> {
             .collect()
     }
 
-    fn resolve_reference(&mut self, reference: &str) -> Option<String> {
+    /// What stands for the inside of `<…>`, unless that is an ordinary link.
+    pub(super) fn resolve_reference(&mut self, reference: &str) -> Option<String> {
         let (target, label) = reference.split_once('|').unwrap_or((reference, ""));
         let (sign, id) = target.split_at_checked(1)?;
         let name = if label.is_empty() { id } else { label };
         match (sign, id) {
             ("@", _) if !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_alphanumeric()) => {
-                let name = clip_label(&self.collector.ensure_person(id, PersonKind::Guest, name).username);
+                let person = self.collector.ensure_person(id, PersonKind::Guest, name);
+                let shown = person.display_name.trim();
+                let is_usable = (1..=MENTION_BYTES_MAX).contains(&shown.len())
+                    && !shown.contains(|c: char| c.is_control() || "*_`~[]<>\\@&".contains(c))
+                    && self.mentions.get(shown).is_none_or(|other| other == id);
+                let name = if is_usable { shown } else { clip_label(&person.username) };
                 self.mentions.insert(name.to_owned(), id.to_owned());
                 return Some(format!("@{name}"));
             }
-            ("#", _) => {
-                // Slack hides the name of a private channel from those who are not in it.
-                let channel = self.collector.channel_index.get(id).map(|index| &self.collector.channels[*index]);
-                let public = channel.filter(|channel| channel.kind == ChannelKind::Public);
-                return Some(format!("#{}", public.map_or(name, |channel| clip_label(&channel.name))));
-            }
+            ("#", _) => return Some(format!("#{}", self.public_name(id).unwrap_or(name))),
             ("!", "channel" | "everyone") => self.everyone = Some(Everyone::All),
             ("!", "here") => self.everyone = self.everyone.or(Some(Everyone::Online)),
             _ if is_file_url(target) => {
                 self.has_file_url = true;
                 return Some(if label.is_empty() { url_file_name(target) } else { label.to_owned() });
             }
+            _ if label.is_empty() || label == target => {
+                let (_, id) = target.split_once(ARCHIVES)?;
+                return Some(format!("#{}", self.public_name(id.trim_end_matches('/'))?));
+            }
             _ => {}
         }
         None
     }
+
+    /// Slack hides the name of a private channel from those who are not in it.
+    fn public_name(&self, id: &str) -> Option<&str> {
+        let channel = &self.collector.channels[*self.collector.channel_index.get(id)?];
+        (channel.kind == ChannelKind::Public).then(|| clip_label(&channel.name))
+    }
+}
+
+/// The URLs such as `https://corp.slack.com/archives/C1/p1454892394000004?thread_ts=1454892300.000002`.
+fn find_links(text: &str) -> Vec<Link> {
+    let link = |(at, _)| {
+        let start = text[..at].rfind("https://").filter(|start| !text[*start + 8..at].contains(['/', ' ']))?;
+        let is_part = |c: char| c.is_ascii_alphanumeric() || "/:?&=._-%;".contains(c);
+        let url = text[start..].split(|c| !is_part(c)).next()?.trim_end_matches(['.', '?', ':', ';']);
+        let (path, query) = url.split_once('?').unwrap_or((url, ""));
+        let (channel, time) = path.split_once(ARCHIVES)?.1.split_once("/p")?;
+        let (time_us, root) =
+            (time.parse().ok()?, query.split(['&', ';']).find_map(|one| one.strip_prefix("thread_ts=")));
+        let thread = root.and_then(parse_ts).filter(|root_us| *root_us != time_us).map(format_ts);
+        Some(Link { url: url.to_owned(), channel: channel.to_owned(), message: format_ts(time_us), thread })
+    };
+    text.match_indices(ARCHIVES).take(crate::limits::ARCHIVE_LINKS_PER_MESSAGE_MAX).filter_map(link).collect()
 }
 
 /// In Slack a quote ends with its line, and `>>>` quotes the rest of the message. In Markdown it ends at a blank line.
@@ -156,6 +201,8 @@ fn convert_quotes(text: &str) -> String {
         } else if after_quote && !is_quote && !line.trim().is_empty() {
             converted.push('\n');
         }
+        // Slack has no headings.
+        converted.extend((!in_code && rich_text::is_heading(line)).then_some('\\'));
         converted.push_str(rest.map_or(line, |rest| rest.trim_start_matches(' ')));
         in_code ^= line.matches("```").count() % 2 == 1;
         after_quote = is_quote && !in_code;

@@ -137,3 +137,60 @@ proptest! {
         prop_assert_eq!(read(pack(&export(&messages))).unwrap().ledger.messages.input, links.len() as u64);
     }
 }
+
+/// The text of a message with one `rich_text` block.
+fn rich(parts: &Value) -> String {
+    let message =
+        json!([{"ts": "1.0", "user": "U1", "text": "fallback", "blocks": [{"type": "rich_text", "elements": parts}]}]);
+    let users = json!([{"id": "U1", "name": "wei88", "profile": {"real_name": "Wei Zhang"}}]);
+    let files = [
+        file("users.json", users),
+        file("channels.json", json!([{"id": "C1", "name": "ops"}])),
+        file("ops/1970-01-01.json", message),
+    ];
+    read(pack(&files)).unwrap().messages("C1")[0].text.clone()
+}
+
+#[test]
+fn rich_text_has_exactly_its_stated_styles() {
+    let text = |text: &str, styles: &[&str]| json!({"type": "text", "text": text, "style": Value::from_iter(styles.iter().map(|name| (*name, true)))});
+    let section = |elements: &[Value]| json!({"type": "rich_text_section", "elements": elements});
+    let link = json!({"type": "link", "url": "http://db01", "text": "db01", "style": {"code": true}});
+    for (elements, markdown) in [
+        (vec![text("注意", &["bold"]), text("请", &[])], "**注意**请"),
+        (vec![text("a ", &["bold"]), text("b\nc", &["bold", "italic"])], "**a *b***\n***c***"),
+        (vec![text("ping ", &["code"]), link], "`ping db01`"),
+        (vec![text("a`b", &["code"])], "`` a`b ``"),
+        (vec![text("# 1 * 2 *x* a_b _c_ `<@U1>", &[])], r"\# 1 * 2 \*x\* a_b \_c\_ \`<@U1>"),
+        (
+            vec![
+                text("hi", &[]),
+                json!({"type": "user", "user_id": "U1"}),
+                json!({"type": "emoji", "name": "+1", "skin_tone": 2}),
+            ],
+            "hi @Wei Zhang👍🏻",
+        ),
+        (vec![json!({"type": "link", "url": "https://files.slack.com/a.png?t=secret"})], "a.png"),
+        (vec![json!({"type": "usergroup", "usergroup_id": "S1"})], "fallback"),
+    ] {
+        assert_eq!(rich(&json!([section(&elements)])), markdown);
+    }
+    let list = |indent, style| json!({"type": "rich_text_list", "indent": indent, "style": style, "elements": [section(&[text("item", &[])])]});
+    let code = json!({"type": "rich_text_preformatted", "elements": [text("# a\n```", &[])]});
+    let parts =
+        json!([list(0, "ordered"), list(1, "bullet"), {"type": "rich_text_quote", "elements": [text("q", &[])]}, code]);
+    assert_eq!(rich(&parts), "1. item\n    - item\n\n> q\n\n````\n# a\n```\n````");
+}
+
+#[test]
+fn a_folder_is_found_under_other_code_pages() {
+    for (name, folder) in [("開発", "èJö¡"), ("研發", "¼π╡o"), ("søren", "s¢ren"), ("研发部", "鐮斿彂閮_")]
+    {
+        let day = json!([{"ts": "1.0", "user": "U1", "text": "found"}]);
+        let files = [
+            file("channels.json", json!([{"id": "C1", "name": name}])),
+            file(&format!("{folder}/1970-01-01.json"), day),
+        ];
+        assert_eq!(read(pack(&files)).unwrap().messages("C1").len(), 1, "{name}");
+    }
+}

@@ -409,7 +409,7 @@ pub(crate) fn update_membership(ctx: &mut Context<'_>, command: &UpdateMembershi
 }
 
 /// The notification level of a new member.
-pub(crate) fn default_notify(row: &rows::Channel) -> NotifyLevel {
+pub fn default_notify(row: &rows::Channel) -> NotifyLevel {
     let is_loud = matches!(row.kind(), ChannelKind::Announcement | ChannelKind::Direct) || row.is_group();
     if is_loud { NotifyLevel::All } else { NotifyLevel::Mentions }
 }

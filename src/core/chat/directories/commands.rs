@@ -86,6 +86,35 @@ pub struct LinkAccounts {
     /// The accounts.
     #[prost(message, repeated, tag = "2")]
     pub accounts: Vec<Linking>,
+    /// Accounts that first give up their usernames. Level 7.
+    #[prost(message, repeated, tag = "3")]
+    pub renamed: Vec<Renaming>,
+    /// Why the links change. Level 7, unless it is an ordinary decision.
+    #[prost(enumeration = "LinkPurpose", tag = "4")]
+    pub purpose: i32,
+}
+
+/// A new username for an account whose own belongs to another person in the directory.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Renaming {
+    /// The account.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// A free username.
+    #[prost(string, tag = "2")]
+    pub username: String,
+}
+
+/// Why links change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration)]
+#[repr(i32)]
+pub enum LinkPurpose {
+    /// An admin has decided it.
+    Decision = 0,
+    /// The link was wrong. The account also loses its devices, and what the directory and the wrong person gave it.
+    Undo = 1,
+    /// The person for whose email address the account was reserved has signed in. Only the node itself says so.
+    FirstSignIn = 2,
 }
 
 /// What is known of [`SetDirectory`].
@@ -95,8 +124,8 @@ pub(crate) fn set(SetDirectory { directory, version: _, settings, secret: _, by_
         name: _, kind: _, urls: _, ca_pem: _, account: _, base: _, people_filter: _, disabled_filter: _, groups_base: _,
         groups_filter: _, id_attribute: _, username_attribute: _, display_name_attribute: _, member_attribute: _,
         group_name_attribute: _, domains: _, scopes: _, sign_in_group: _, groups, sync_seconds: _, tries: _, tries_minutes: _,
-        mail_attribute: _,
-    }| highest(groups, |GroupRule { group: _, role: _, channel_ids: _ }| 4));
+        mail_attribute: _, accounts,
+    }| highest(groups, |GroupRule { group: _, role: _, channel_ids: _ }| 4).max(highest(accounts, |_| 7)));
     if *by_sync {
         return facts("set_directory", 5.max(level), Late::Gone);
     }
@@ -114,9 +143,10 @@ pub(crate) fn sync(SyncDirectory { directory: _, people }: &SyncDirectory) -> Fa
 }
 
 /// What is known of [`LinkAccounts`].
-pub(crate) fn link(LinkAccounts { directory, accounts }: &LinkAccounts) -> Facts {
+pub(crate) fn link(LinkAccounts { directory, accounts, renamed, purpose }: &LinkAccounts) -> Facts {
     let late = moot(ConflictKind::Other, *directory, RefusalCode::DirectoryNotFound);
-    facts("link_accounts", 4.max(highest(accounts, |Linking { user: _, person: _ }| 4)), late)
+    let level = if renamed.is_empty() && *purpose == 0 { 4 } else { 7 };
+    facts("link_accounts", level.max(highest(accounts, |Linking { user: _, person: _ }| 4)), late)
 }
 
 const fn level_of(told: &Told) -> u32 {

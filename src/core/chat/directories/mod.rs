@@ -16,7 +16,7 @@ use crate::ids::{ChannelId, DirectoryId};
 use crate::keys::Key;
 use crate::limits;
 use crate::refusal::RefusalCode;
-use crate::rows::{self, Directory, DirectorySettings, GroupRule, Role, Secret};
+use crate::rows::{self, AccountSource, Directory, DirectorySettings, GroupRule, Role, Secret};
 use crate::view::{Direction, View, ViewError, ViewExt as _};
 
 /// All directories, the oldest first.
@@ -31,6 +31,33 @@ pub fn all(view: &(impl View + ?Sized)) -> Result<Vec<Arc<Directory>>, ViewError
 /// A directory that is there.
 pub fn one(view: &(impl View + ?Sized), id: u64) -> Ruled<Arc<Directory>> {
     Ok(view.row(Key::Directory(id))?.ok_or(RefusalCode::DirectoryNotFound)?)
+}
+
+/// The settings of the providers that take their accounts from a directory.
+pub fn providers_of(view: &(impl View + ?Sized), id: u64) -> Result<Vec<AccountSource>, ViewError> {
+    Ok(all(view)?
+        .iter()
+        .filter_map(|one| one.settings.accounts.clone())
+        .filter(|source| source.directory_id == id)
+        .collect())
+}
+
+/// Whether a directory's people sign in only at a provider.
+pub fn has_passwords_off(view: &(impl View + ?Sized), id: u64) -> Result<bool, ViewError> {
+    Ok(providers_of(view, id)?.iter().any(|source| source.passwords_off))
+}
+
+/// The roles that whoever controls a provider could sign in with, through the directory that has its accounts.
+fn roles_through(ctx: &Context<'_>, source: &AccountSource) -> Ruled<Vec<Role>> {
+    let directory = one(&ctx.changes, source.directory_id)?;
+    if directory.is_provider() {
+        return Err(RefusalCode::DirectoryNotFound.into());
+    }
+    let mut roles = Vec::from_iter(directory.settings.groups.iter().map(GroupRule::role));
+    for (user, _) in links::of_directory(&ctx.changes, directory.id)? {
+        roles.extend(ctx.changes.row::<rows::User>(Key::User(user))?.map(|user| user.role()));
+    }
+    Ok(roles)
 }
 
 /// The secret that goes with these settings: the given one, or the old one if they lead to the same servers.
@@ -56,6 +83,19 @@ pub(crate) fn set(ctx: &mut Context<'_>, command: &SetDirectory) -> Ruled<Reply>
     let mut roles: Vec<Role> = settings.flat_map(|settings| settings.groups.iter().map(GroupRule::role)).collect();
     for (user, _) in &accounts {
         roles.extend(ctx.changes.row::<rows::User>(Key::User(*user))?.map(|user| user.role()));
+    }
+    if let Some(source) = command.settings.as_ref().and_then(|settings| settings.accounts.as_ref()) {
+        ctx.require_fifth_rules()?;
+        // An older site could not read the settings.
+        if !crate::sites::extension::fills::unsupported(&ctx.changes)?.is_empty() {
+            return Err(RefusalCode::UpgradePending.into());
+        }
+        roles.extend(roles_through(ctx, source)?);
+    }
+    if let Some(source) = old.as_ref().and_then(|old| old.settings.accounts.as_ref())
+        && ctx.changes.get(&Key::Directory(source.directory_id))?.is_some()
+    {
+        roles.extend(roles_through(ctx, source)?);
     }
     users::require_owner_for(acting, &roles)?;
     if version != command.version {

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::ToSchema;
 
-use crate::ids::ChannelId;
+use crate::ids::{ChannelId, DirectoryId};
 use crate::rows::{Role, Secret};
 
 /// What a directory speaks.
@@ -73,7 +73,7 @@ pub struct DirectorySettings {
     /// The name of a group.
     #[prost(string, tag = "15")]
     pub group_name_attribute: String,
-    /// What chooses it in `DOMAIN\name` and `name@domain`.
+    /// What chooses it in `DOMAIN\name` and `name@domain`. OpenID: the domains that are removed from the claim of `accounts`.
     #[prost(string, repeated, tag = "16")]
     pub domains: Vec<String>,
     /// OpenID: what is asked for.
@@ -97,6 +97,33 @@ pub struct DirectorySettings {
     /// The address for mail.
     #[prost(string, tag = "23")]
     pub mail_attribute: String,
+    /// OpenID: the LDAP directory whose accounts it signs in. Absent: it has accounts of its own.
+    #[prost(message, optional, tag = "24")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<AccountSource>,
+}
+
+/// How an OpenID provider finds a person in an LDAP directory. Level 7.
+#[derive(Clone, PartialEq, Eq, prost::Message, Serialize, Deserialize, ToSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct AccountSource {
+    /// The directory.
+    #[prost(fixed64, tag = "1")]
+    #[serde(serialize_with = "id_out", deserialize_with = "id_in")]
+    #[schema(value_type = String)]
+    pub directory_id: u64,
+    /// The claim that names the person. Users must not be able to edit it. By default, `preferred_username`.
+    #[prost(string, tag = "2")]
+    pub claim: String,
+    /// The attribute that has the same value. By default, that of the directory's usernames.
+    #[prost(string, tag = "3")]
+    pub attribute: String,
+    /// The directory's passwords no longer sign in, except for those who hold a duty.
+    #[prost(bool, tag = "4")]
+    pub passwords_off: bool,
+    /// The provider checks a second factor, so Holdfast asks for none.
+    #[prost(bool, tag = "5")]
+    pub checks_second_factor: bool,
 }
 
 /// What the members of a group get.
@@ -132,6 +159,14 @@ fn role_out<S: Serializer>(role: &Option<i32>, to: S) -> Result<S::Ok, S::Error>
 
 fn role_in<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i32>, D::Error> {
     Ok(Option::<Role>::deserialize(from)?.map(i32::from))
+}
+
+fn id_out<S: Serializer>(id: &u64, to: S) -> Result<S::Ok, S::Error> {
+    DirectoryId(*id).serialize(to)
+}
+
+fn id_in<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
+    DirectoryId::deserialize(from).map(|id| id.0)
 }
 
 fn ids_out<S: Serializer>(ids: &[u64], to: S) -> Result<S::Ok, S::Error> {

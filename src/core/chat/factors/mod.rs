@@ -28,6 +28,7 @@ pub fn rules(view: &(impl View + ?Sized)) -> Result<Arc<FactorRules>, ViewError>
 pub fn is_demanded(view: &(impl View + ?Sized), user: &rows::User) -> Result<bool, ViewError> {
     Ok(rules(view)?.roles.contains(&user.role)
         && !links::is_of_provider(view, UserId(user.id))?
+        && !links::has_factor_at_provider(view, UserId(user.id))?
         && super::apps::owner_of(view, user.id)?.is_none())
 }
 

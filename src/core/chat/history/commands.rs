@@ -2,9 +2,10 @@
 
 use super::merge::commands::MergeHistory;
 use super::row::{ImportSource, ImportedAccount, ImportedChannel};
+use crate::assistants::row::KeywordReplies;
 use crate::command::facts::{Facts, Late, facts};
 use crate::command::{NewUser, RestoredReceipt, RestoredVote, UserDetails};
-use crate::rows::{Addition, Channel, Earlier, Extras, File, Pin, Transcript};
+use crate::rows::{Addition, Channel, Earlier, Extras, File, NotifyLevel, Pin, Transcript};
 
 /// One step of an import.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -13,7 +14,7 @@ pub struct ImportHistory {
     #[prost(string, tag = "1")]
     pub zone: String,
     /// The step.
-    #[prost(oneof = "Action", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "Action", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13")]
     pub action: Option<Action>,
 }
 
@@ -47,6 +48,15 @@ pub enum Action {
     /// Take a step of a merge of lost history, which needs no open import. Level 7.
     #[prost(message, tag = "10")]
     Merge(Box<MergeHistory>),
+    /// Delete imported messages, or rewrite their links. Level 7.
+    #[prost(message, tag = "11")]
+    Corrections(Corrections),
+    /// Set the members' own state. Level 7.
+    #[prost(message, tag = "12")]
+    Preferences(ImportPreferences),
+    /// Set a conversation's settings. Level 7.
+    #[prost(message, tag = "13")]
+    Settings(ImportSettings),
 }
 
 /// The start of a run, which the audit log records.
@@ -70,6 +80,9 @@ pub struct Begin {
     /// The confirmed matches with existing accounts, as `person=account`.
     #[prost(string, tag = "6")]
     pub matched_accounts: String,
+    /// The number of imported messages to delete. Level 7.
+    #[prost(uint64, tag = "7")]
+    pub removed_messages: u64,
 }
 
 /// A batch of people.
@@ -236,6 +249,9 @@ pub struct ImportedContent {
     /// The votes in its poll.
     #[prost(message, repeated, tag = "11")]
     pub votes: Vec<RestoredVote>,
+    /// The update leaves no edit history, because the source shows none. Level 7.
+    #[prost(bool, tag = "12")]
+    pub replaces: bool,
 }
 
 /// Reactions with one emoji.
@@ -250,6 +266,88 @@ pub struct ImportedReaction {
     /// The reactions are removed.
     #[prost(bool, tag = "3")]
     pub is_removed: bool,
+}
+
+/// Changes to imported messages of one importing conversation.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Corrections {
+    /// The conversation.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// The changes.
+    #[prost(message, repeated, tag = "2")]
+    pub messages: Vec<Correction>,
+}
+
+/// A deletion, or a new text that is no edit.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Correction {
+    /// The key of the source record.
+    #[prost(fixed64, tag = "1")]
+    pub key: u64,
+    /// For a reply: the `seq` of the thread's first message.
+    #[prost(uint64, tag = "2")]
+    pub root: u64,
+    /// Its `seq` in the conversation or thread.
+    #[prost(uint64, tag = "3")]
+    pub seq: u64,
+    /// The new text; absent for a deletion.
+    #[prost(string, optional, tag = "4")]
+    pub body: Option<String>,
+}
+
+/// The own state of some members of an importing conversation.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ImportPreferences {
+    /// The conversation.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// The members.
+    #[prost(message, repeated, tag = "2")]
+    pub members: Vec<MemberState>,
+}
+
+/// The own state of a member. What is absent stays.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub struct MemberState {
+    /// The member.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// When the conversation notifies.
+    #[prost(enumeration = "NotifyLevel", optional, tag = "2")]
+    pub notify: Option<i32>,
+    /// It is a favourite.
+    #[prost(bool, optional, tag = "3")]
+    pub is_favourite: Option<bool>,
+    /// It is closed until its next message.
+    #[prost(bool, optional, tag = "4")]
+    pub is_closed: Option<bool>,
+    /// The last message that is read.
+    #[prost(uint64, optional, tag = "5")]
+    pub read_seq: Option<u64>,
+}
+
+/// The settings of an importing conversation. An import lifts no restriction.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ImportSettings {
+    /// The conversation.
+    #[prost(fixed64, tag = "1")]
+    pub channel: u64,
+    /// Its slow mode; absent: unchanged.
+    #[prost(uint32, optional, tag = "2")]
+    pub slow_seconds: Option<u32>,
+    /// Members may reply to announcements; absent: unchanged.
+    #[prost(bool, optional, tag = "3")]
+    pub members_may_reply: Option<bool>,
+    /// Only managers may add people.
+    #[prost(bool, tag = "4")]
+    pub only_managers_add: bool,
+    /// Assistants may not read it.
+    #[prost(bool, tag = "5")]
+    pub closed_to_ai: bool,
+    /// Its keyword replies; absent: unchanged.
+    #[prost(message, optional, tag = "6")]
+    pub keyword_replies: Option<KeywordReplies>,
 }
 
 /// Moves read marks over imported messages.
@@ -290,24 +388,28 @@ impl ImportMessages {
 
 const LATE: Late = Late::Overruled("it is part of an import: run the import again");
 
+impl Action {
+    fn level(&self) -> u32 {
+        let is_new = match self {
+            Self::Merge(_) | Self::Corrections(_) | Self::Preferences(_) | Self::Settings(_) => true,
+            Self::Begin(begin) => begin.removed_messages > 0 || !begin.source.public_teams.is_empty(),
+            Self::Channel(channel) => !channel.continues.is_empty() || channel.link.source != 0,
+            Self::Messages(batch) => batch.messages.iter().flat_map(|one| &one.content).any(|content| content.replaces),
+            Self::People(_) | Self::Members(_) | Self::MarkRead(_) | Self::Complete(_) | Self::Finish(_) => false,
+        };
+        if is_new { 7 } else { 6 }
+    }
+}
+
 impl ImportHistory {
     pub(crate) fn facts(&self) -> Facts {
         let Self { zone: _, action } = self;
-        let ids = match action {
-            Some(Action::Merge(_)) => return facts("import_history", 7, Late::Gone),
-            Some(Action::Channel(channel)) if !channel.continues.is_empty() => return facts("import_history", 7, LATE),
-            Some(Action::People(batch)) => batch.people.len() as u64,
-            Some(Action::Messages(batch)) => batch.ids(),
-            Some(
-                Action::Begin(_)
-                | Action::Channel(_)
-                | Action::Members(_)
-                | Action::MarkRead(_)
-                | Action::Complete(_)
-                | Action::Finish(_),
-            )
-            | None => 1,
+        let (ids, late) = match action {
+            Some(Action::Merge(_)) => (1, Late::Gone),
+            Some(Action::People(batch)) => (batch.people.len() as u64, LATE),
+            Some(Action::Messages(batch)) => (batch.ids(), LATE),
+            _ => (1, LATE),
         };
-        Facts { ids: ids.max(1), ..facts("import_history", 6, LATE) }
+        Facts { ids: ids.max(1), ..facts("import_history", action.as_ref().map_or(6, Action::level), late) }
     }
 }

@@ -102,10 +102,7 @@ pub(super) fn join(ctx: &mut Context<'_>, channel: &rows::Channel, user: UserId,
 
 pub(super) fn set_members(ctx: &mut Context<'_>, command: &ImportMembers) -> Ruled<()> {
     let id = ChannelId(command.channel);
-    if !is_importing(&ctx.changes, id)? {
-        return Err(RefusalCode::ImportNotOpen.into());
-    }
-    let row = channel(&ctx.changes, id)?;
+    let row = super::require_importing(ctx, id)?;
     let adds = !command.managers.is_empty() || !command.members.is_empty();
     if row.kind() == ChannelKind::Direct || row.is_group() && adds {
         return Err(RefusalCode::WrongChannelKind.into());

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use super::commands::{ImportMessages, ImportedContent, ImportedMessage};
 use super::{client_id, is_importing};
 use crate::chat::pins::PlacedPin;
-use crate::chat::{Context, Ruled, earlier, extras, files, head, marks, pins, polls, reactions, threads, transcripts};
+use crate::chat::{
+    Context, Ruled, copies, earlier, extras, files, head, marks, pins, polls, reactions, threads, transcripts,
+};
 use crate::command::React;
 use crate::event::Event;
 use crate::ids::{ChannelId, UserId, earlier_id};
@@ -165,17 +167,33 @@ fn update(ctx: &mut Context<'_>, channel: ChannelId, place: Place, message: &Imp
     let key = Key::Message(place.0, place.1);
     let old = ctx.changes.row::<rows::Message>(key)?.filter(is_expected).ok_or(RefusalCode::StaleVersion)?;
     if let Some(content) = &message.content {
-        if content.edited_ms > old.edited_ms && content.body != old.body {
-            earlier::keep(ctx, &old)?;
+        set_content(ctx, place, &old, content)?;
+        if let Some(copy) = copies::copy(&ctx.changes, place)?.filter(|_| content.replaces)
+            && let Some(row) =
+                ctx.changes.row::<rows::Message>(Key::Message(copy.0, copy.1))?.filter(|row| row.deleted_ms == 0)
+        {
+            let extras = Some(rows::Extras { quote: message.root, ..content.extras.clone().unwrap_or_default() });
+            set_content(ctx, copy, &row, &ImportedContent { extras, ..content.clone() })?;
         }
-        files::detach(ctx, place, &old)?;
-        let (body, edited_ms) = (content.body.clone(), content.edited_ms);
-        let row = rows::Message { body, edited_ms, deleted_ms: 0, edits: old.edits + 1, ..(*old).clone() };
-        ctx.changes.put(key, row.clone())?;
-        attach(ctx, (place, old.id), UserId(old.sender), content)?;
-        ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &row)? });
     }
     set_marks(ctx, channel, (place, old.id), message)
+}
+
+fn set_content(ctx: &mut Context<'_>, place: Place, old: &rows::Message, content: &ImportedContent) -> Ruled<()> {
+    if content.replaces {
+        for (version, _) in earlier::of_message(&ctx.changes, old.id)? {
+            ctx.changes.delete(Key::Earlier(old.id, version))?;
+        }
+    } else if content.edited_ms > old.edited_ms && content.body != old.body {
+        earlier::keep(ctx, old)?;
+    }
+    files::detach(ctx, place, old)?;
+    let (body, edited_ms) = (content.body.clone(), content.edited_ms);
+    let row = rows::Message { body, edited_ms, deleted_ms: 0, edits: old.edits + 1, ..old.clone() };
+    ctx.changes.put(Key::Message(place.0, place.1), row.clone())?;
+    attach(ctx, (place, old.id), UserId(old.sender), content)?;
+    ctx.events.push(Event::MessageUpdated { message: files::message(&ctx.changes, place, &row)? });
+    Ok(())
 }
 
 /// Changes a message's reactions and its pin.

@@ -4,23 +4,28 @@
 //! - Only while it is importing can an import change its members or existing messages.
 //! - An imported message has a client ID that ends in [`CLIENT_ID_SUFFIX`], and never produces a `message.created` event.
 
+mod archives;
 pub mod commands;
 mod conversations;
+mod corrections;
 pub mod merge;
 mod messages;
 mod people;
+mod preferences;
 pub mod row;
 #[cfg(any(test, feature = "test-support"))]
 pub(crate) mod samples;
 
 use std::collections::BTreeSet;
 
+pub(crate) use archives::close_former_copies;
+pub use archives::is_open_archive;
 use bytes::Bytes;
 use commands::{Action, Begin, ImportHistory};
 pub use conversations::find_conversation;
 
 use super::{Context, Reply, Ruled, channels};
-use crate::audit::Act;
+use crate::audit::{Act, with_field};
 use crate::event::Event;
 use crate::ids::ChannelId;
 use crate::keys::Key;
@@ -61,6 +66,14 @@ impl rows::Message {
 /// Whether a conversation waits for the import to be finished.
 pub fn is_importing(view: &(impl View + ?Sized), id: ChannelId) -> Read<bool> {
     Ok(view.get(&Key::Importing(id))?.is_some())
+}
+
+/// A conversation that an import may still change.
+fn require_importing(ctx: &Context<'_>, id: ChannelId) -> Ruled<std::sync::Arc<rows::Channel>> {
+    if !is_importing(&ctx.changes, id)? {
+        return Err(RefusalCode::ImportNotOpen.into());
+    }
+    crate::access::channel(&ctx.changes, id)
 }
 
 /// All conversations that wait for the import to be finished.
@@ -128,6 +141,9 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &ImportHistory) -> Ruled<Reply
         Action::People(batch) => people::import(ctx, batch),
         Action::Channel(channel) => conversations::import(ctx, channel),
         Action::Members(members) => conversations::set_members(ctx, members),
+        Action::Corrections(batch) => corrections::apply(ctx, batch),
+        Action::Preferences(batch) => preferences::set_members(ctx, batch),
+        Action::Settings(settings) => preferences::set_settings(ctx, settings),
         Action::Complete(source) => complete(ctx, *source..=*source),
         // A check before the log would double the cost of an import.
         Action::Messages(_) if ctx.index == Context::UNLOGGED => Ok(()),
@@ -138,13 +154,16 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &ImportHistory) -> Ruled<Reply
 
 fn begin(ctx: &mut Context<'_>, begin: &Begin) -> Ruled<()> {
     check_ready(&ctx.changes)?;
-    let Begin { key, source, file, format, messages, matched_accounts } = begin;
+    let Begin { key, source, file, format, messages, matched_accounts, removed_messages } = begin;
     ctx.changes.put(Key::ImportSite, own_mark(&ctx.changes)?)?;
     ctx.changes.put(Key::ImportSource(*key), source.clone())?;
-    let after = Some(serde_json::json!({
+    let after = serde_json::json!({
         "file": file, "format": format, "zone": source.zone, "messages": messages, "matched_accounts": matched_accounts,
-    }));
-    ctx.audit(Act { action: "history.import", kind: "settings", target: 0, before: None, after });
+    });
+    let after = with_field(after, "removed_messages", (*removed_messages > 0).then(|| (*removed_messages).into()));
+    let teams = &source.public_teams;
+    let after = with_field(after, "public_teams", (!teams.is_empty()).then(|| teams.clone().into()));
+    ctx.audit(Act { action: "history.import", kind: "settings", target: 0, before: None, after: Some(after) });
     Ok(())
 }
 

@@ -12,6 +12,9 @@ pub struct ImportSource {
     /// Its last run reached the end.
     #[prost(bool, tag = "3")]
     pub is_complete: bool,
+    /// The IDs of the closed teams whose public channels stay public. Level 7.
+    #[prost(string, repeated, tag = "4")]
+    pub public_teams: Vec<String>,
 }
 
 /// The account of a person of the source, and what the source last said of that person.
@@ -43,9 +46,12 @@ pub struct ImportedChannel {
     /// The conversation.
     #[prost(fixed64, tag = "1")]
     pub channel: u64,
-    /// It is an archive beside a conversation that already had messages.
+    /// It is beside a conversation that already had messages.
     #[prost(bool, tag = "2")]
     pub is_separate: bool,
+    /// The key of its source; 0: unknown. Level 7.
+    #[prost(fixed64, tag = "3")]
+    pub source: u64,
 }
 
 /// Marks a conversation as read-only until the import is finished.

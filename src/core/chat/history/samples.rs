@@ -14,9 +14,13 @@ pub(crate) fn rows() -> Vec<(&'static str, Key, Value)> {
         (
             "import_source",
             Key::ImportSource(5),
-            ImportSource { zone: "华东".into(), newest_ms: 300, is_complete: true }.into(),
+            ImportSource { zone: "华东".into(), newest_ms: 300, is_complete: true, public_teams: Vec::new() }.into(),
         ),
         ("imported_account", Key::ImportedAccount(5), account.into()),
-        ("imported_channel", Key::ImportedChannel(5), ImportedChannel { channel: 8, is_separate: true }.into()),
+        (
+            "imported_channel",
+            Key::ImportedChannel(5),
+            ImportedChannel { channel: 8, is_separate: true, source: 0 }.into(),
+        ),
     ]
 }

@@ -69,6 +69,11 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: ReaderCommand) -> Ruled<Reply>
     Ok(Reply::Done)
 }
 
+/// Turns the restriction on if it is off, and off if it is on.
+pub(super) fn switch_adding(ctx: &mut Context<'_>, id: ChannelId) -> Result<(), ViewError> {
+    ctx.changes.put(Key::AddingSwitches(id), Reference { id: switches(&ctx.changes, id)? + 1 })
+}
+
 fn restrict_adding(ctx: &mut Context<'_>, id: ChannelId, is_restricted: bool) -> Ruled<()> {
     ctx.acting_user()?;
     ctx.require_fifth_rules()?;
@@ -82,7 +87,7 @@ fn restrict_adding(ctx: &mut Context<'_>, id: ChannelId, is_restricted: bool) ->
     if is_adding_restricted(&ctx.changes, id)? == is_restricted {
         return Ok(());
     }
-    ctx.changes.put(Key::AddingSwitches(id), Reference { id: switches(&ctx.changes, id)? + 1 })?;
+    switch_adding(ctx, id)?;
     let [before, after] = [!is_restricted, is_restricted].map(|value| Some(json!({ "only_managers_add": value })));
     ctx.audit(Act { action: "channel.restrict_adding", kind: "channel", target: id.0, before, after });
     channels::announce(ctx, id)

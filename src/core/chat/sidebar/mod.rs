@@ -52,6 +52,31 @@ pub(crate) fn arrange(ctx: &mut Context<'_>, command: &ArrangeSidebar) -> Ruled<
     Ok(Reply::Sidebar(sidebar))
 }
 
+/// Whether a conversation is among somebody's favourites.
+pub fn is_favourite(view: &(impl View + ?Sized), user: UserId, id: ChannelId) -> Result<bool, ViewError> {
+    Ok(of(view, user)?.sections.iter().any(|one| one.kind() == SectionKind::Favourites && one.channels.contains(&id.0)))
+}
+
+/// Adds a favourite or removes it. One that is in another section, or beyond the limits, is not added.
+pub(crate) fn set_favourite(ctx: &mut Context<'_>, user: UserId, id: ChannelId, is_favourite: bool) -> Ruled<()> {
+    let held = of(&ctx.changes, user)?;
+    let mut sections = held.sections.clone();
+    if sections.iter().all(|one| one.kind() != SectionKind::Favourites) {
+        sections.insert(0, Section { kind: SectionKind::Favourites.into(), ..Section::default() });
+    }
+    for section in sections.iter_mut().filter(|one| one.kind() == SectionKind::Favourites) {
+        section.channels.retain(|other| *other != id.0);
+        section.channels.extend(is_favourite.then_some(id.0));
+    }
+    let placed: usize = sections.iter().map(|section| section.channels.len()).sum();
+    if placed <= limits::SECTIONS_CHANNELS_MAX && sections.len() <= limits::SECTIONS_MAX && is_sound(&sections) {
+        let new = Sidebar { version: held.version + 1, sections };
+        ctx.events.push(Event::SidebarUpdated { user, sidebar: (&new).into() });
+        ctx.changes.put(Key::Sidebar(user), new)?;
+    }
+    Ok(())
+}
+
 /// Whether each conversation has one place, each section of one's own a name that no other has, and each other kind is there once.
 fn is_sound(sections: &[Section]) -> bool {
     let (mut kinds, mut channels) = (BTreeSet::new(), BTreeSet::new());

@@ -135,7 +135,17 @@ pub(super) fn may_come(
 ) -> Ruled<()> {
     let own = acting.id == user.0;
     let row = ctx.changes.row::<rows::Suspension>(Key::Suspension(id, user))?;
-    let Some(row) = row else { return Ok(if own { seat.join() } else { seat.add() }?) };
+    let Some(row) = row else {
+        let joins =
+            || Ruled::Ok(crate::access::may_join(&ctx.changes, &*crate::access::channel(&ctx.changes, id)?, seat)?);
+        return Ok(if own && seat.member.is_none() {
+            joins()?
+        } else if own {
+            seat.join()
+        } else {
+            seat.add()
+        }?);
+    };
     let refused = || Refusal::for_now(RefusalCode::Suspended, row.until_ms.saturating_sub(ctx.now_ms));
     match (own, row.until_ms > ctx.now_ms) {
         (true, true) => Err(refused().into()),

@@ -169,6 +169,14 @@ fn content(view: &dyn View, place: Place, row: &rows::Message, cell: &Cell) -> R
     }))
 }
 
+/// Such a change leaves no edit history. The end of the import may have arrived first, but only its author edits a message afterwards.
+fn is_changed_by_import(view: &dyn View, name: &Name, old: &rows::Message, cell: &Cell) -> crate::sites::Read<bool> {
+    let is_by_another = cell.versions.last().is_some_and(|version| version.user != old.sender);
+    Ok(old.is_imported()
+        && crate::machine::has_fifth_rules(view)?
+        && (is_by_another || chat::history::is_importing(view, ChannelId(name.scope))?))
+}
+
 /// Sets a message from its stored cell, as a new version of its row.
 pub(in crate::sites) fn update(
     ledger: &mut Ledger<'_, '_>,
@@ -183,7 +191,7 @@ pub(in crate::sites) fn update(
             (std::mem::take(&mut content.body), content.edited_ms, content.deleted_ms);
         if row.deleted_ms > 0 {
             MessageContent::remove_except_files(ledger.ctx, place, old)?;
-        } else if row.body != old.body {
+        } else if row.body != old.body && !is_changed_by_import(ledger.view(), name, old, cell)? {
             earlier::keep(ledger.ctx, old)?;
         }
         set_content(ledger, name, place, &row, content.into_parts())?;

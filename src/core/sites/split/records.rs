@@ -123,6 +123,7 @@ impl Record for DirectorySettings {
         field!(sync_seconds),
         field!(tries),
         field!(tries_minutes),
+        field!(accounts),
     ];
     const MARK: &'static [u8] = b" ";
 

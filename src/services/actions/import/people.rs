@@ -83,6 +83,8 @@ pub struct Terms<'a> {
     pub has_details: bool,
     /// Checks an email address.
     pub check_email: &'a dyn Fn(&str) -> EmailVerdict,
+    /// The account that an import of history made for an email address, if nobody has claimed it yet.
+    pub find_unclaimed: &'a dyn Fn(&str) -> FoundAccount,
 }
 
 type FoundAccount = Result<Option<Arc<User>>, ViewError>;
@@ -240,6 +242,9 @@ impl Listed {
             self.existing(&mut person, columns.heading(Field::Username), terms)?;
         } else {
             person.details = cells.details(terms, &mut self.notes);
+            if let Some(account) = (terms.find_unclaimed)(cells.shown(Field::Email))? {
+                self.complain(place(Field::Email), "email_taken", &account.username);
+            }
         }
         let role = match columns.cell(row, Field::Role) {
             "" => Some(terms.role),
@@ -348,6 +353,7 @@ mod tests {
             policy: PasswordPolicy::default(),
             is_taken: &|name| Ok(account(name).is_some()),
             find_account: &|name| Ok(account(name)),
+            find_unclaimed: &|_| Ok(None),
             existing: None,
             people_max: limits::IMPORT_PEOPLE_MAX,
             has_details: true,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use holdfast_archive::model::{self, Everyone, Message};
 use holdfast_core::assistants::row::{AnswerEnd, Automatic, AutomaticKind};
+use holdfast_core::chat::buttons::MessageActions;
 use holdfast_core::chat::history::commands::ImportedContent;
 use holdfast_core::chat::polls::{Poll, PollKind};
 use holdfast_core::command::{RestoredReceipt, RestoredVote};
@@ -38,7 +39,7 @@ pub(super) fn convert(
         calls: (calls != Calls::default()).then_some(calls),
         receipt: message.confirmations.is_some(),
         confirmed: 0,
-        data: data(&message.data).unwrap_or_default(),
+        data: data(&with_own_users(pass, &message.data)).unwrap_or_default(),
         automatic: message.automatic.as_ref().map(automatic),
     };
     content.transcript = extras.forwarded.and_then(|_| transcript(pass, message, files));
@@ -94,6 +95,15 @@ fn mentions(pass: &Pass<'_>, message: &Message) -> Calls {
     calls.people.truncate(limits::CALLS_PER_MESSAGE_MAX);
     calls.departments.truncate(limits::DEPARTMENT_MENTIONS_MAX);
     calls
+}
+
+/// Buttons name the users who may press them.
+fn with_own_users(pass: &Pass<'_>, data: &str) -> String {
+    let users = (!data.is_empty()).then(|| MessageActions::from_data(data)?.user_ids).flatten().unwrap_or_default();
+    users.iter().fold(data.to_owned(), |data, old| match pass.account(&old.to_string()) {
+        Some(new) if !pass.target.is_dry => data.replace(&format!("\"{old}\""), &format!("\"{new}\"")),
+        _ => data,
+    })
 }
 
 /// The text itself, if a client could have sent it as `data`.

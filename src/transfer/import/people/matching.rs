@@ -8,13 +8,14 @@ use holdfast_api::ApiError;
 use holdfast_archive::Format;
 use holdfast_archive::model::{Person, PersonKind};
 use holdfast_core::chat::history::row::ImportedAccount;
-use holdfast_core::chat::{apps, notices};
+use holdfast_core::chat::{apps, links, notices};
 use holdfast_core::ids::UserId;
 use holdfast_core::keys::Key;
-use holdfast_core::rows::{NoticeWishes, Role, User};
-use holdfast_core::view::{Direction, View as _, ViewExt as _};
+use holdfast_core::rows::{Role, User};
+use holdfast_core::view::{View as _, ViewError, ViewExt as _};
+use holdfast_services::identity::{Addresses, Doubt, address_hash};
 
-use super::{authors, email_hash, key};
+use super::{authors, key};
 use crate::import::run::Pass;
 use crate::import::{AccountMatch, MatchDecision, MatchReason, Result};
 
@@ -28,7 +29,7 @@ pub(super) enum Resolution {
 }
 
 pub(super) struct Matcher {
-    by_email: HashMap<u64, u64>,
+    addresses: Addresses,
     by_messages: HashMap<String, u64>,
     /// The accounts that earlier runs gave to people of this archive.
     linked: HashSet<u64>,
@@ -48,7 +49,9 @@ fn user(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<User>>> {
 }
 
 fn email_of(pass: &Pass<'_>, account: &User) -> Result<String> {
-    Ok(notices::wishes(pass.target.view(), UserId(account.id))?.mail_address.clone())
+    let (view, id) = (pass.target.view(), UserId(account.id));
+    let of_directory = links::of(view, id)?.map(|link| link.told.mail.clone()).filter(|mail| !mail.is_empty());
+    Ok(of_directory.unwrap_or(notices::wishes(view, id)?.mail_address.clone()))
 }
 
 const fn differ(email_hash: u64, other: u64) -> bool {
@@ -57,11 +60,11 @@ const fn differ(email_hash: u64, other: u64) -> bool {
 
 /// Whether a person who is identified only by username may be another one than in the last run.
 fn is_name_reused(person: &Person, link: &ImportedAccount) -> bool {
-    person.id == person.username && differ(link.email_hash, email_hash(&person.email))
+    person.id == person.username && differ(link.email_hash, address_hash(&person.email))
 }
 
 /// Whether an account is neither an assistant nor an app's user, and is a bot exactly if the person is.
-fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> Result<bool> {
+fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> std::result::Result<bool, ViewError> {
     let view = pass.target.view();
     Ok((account.role() == Role::Bot) == (person.kind == PersonKind::Bot)
         && apps::owner_of(view, account.id)?.is_none()
@@ -89,11 +92,8 @@ impl Matcher {
                 None => return Err(invalid(format!("The archive has no person {name:?}."))),
             }
         }
-        let all = Key::NoticeWishes(UserId(0))..=Key::NoticeWishes(UserId(u64::MAX));
-        let addresses = pass.target.view().rows::<NoticeWishes>(all, Direction::Down, usize::MAX)?;
-        let by_email = addresses.iter().map(|(key, row)| (email_hash(&row.mail_address), key.rank() as u64));
         Ok(Self {
-            by_email: by_email.filter(|(hash, _)| *hash != 0).collect(),
+            addresses: Addresses::read(pass.target.view())?,
             by_messages: authors::find(pass, &linked, &unlinked)?,
             linked,
         })
@@ -116,7 +116,7 @@ impl Matcher {
                 (found, Some(author)) if found.as_ref().is_none_or(|(user, _)| user.id != *author) => {
                     user(pass, *author)?.map(|user| (user, MatchReason::Messages))
                 }
-                (Some((user, _)), _) if person.disabled && !user.disabled && person.kind != PersonKind::Bot => {
+                (Some((user, _)), _) if person.disabled != user.disabled && person.kind != PersonKind::Bot => {
                     Some((user, MatchReason::Deactivated))
                 }
                 (found, _) => found,
@@ -158,26 +158,27 @@ impl Matcher {
     }
 
     fn suggest(&self, pass: &Pass<'_>, person: &Person) -> Result<Option<(Arc<User>, MatchReason)>> {
-        let (view, email) = (pass.target.view(), email_hash(&person.email));
-        let usable = |account: Option<Arc<User>>| -> Result<_> {
-            let Some(account) = account.filter(|account| !self.linked.contains(&account.id)) else { return Ok(None) };
-            Ok(fits(pass, person, &account)?.then_some(account))
-        };
+        let view = pass.target.view();
+        let is_available = |account: &User| Ok(!self.linked.contains(&account.id) && fits(pass, person, account)?);
+        let is_anonymous = pass.archive.placeholders.contains(&person.id) || person.kind == PersonKind::Bot;
+        let address = if is_anonymous { 0 } else { address_hash(&person.email) };
+        let namesake = pass.target.app.names.find(view, &person.username)?;
+        let Some(found) = self.addresses.find(view, (address, namesake), &is_available)? else { return Ok(None) };
+        let account = found.account;
         // An unknown author's name proves nothing, and a bot with a token belongs to whoever has that.
-        let by_name = usable(pass.target.app.names.find(view, &person.username)?)?;
-        if pass.archive.placeholders.contains(&person.id) || person.kind == PersonKind::Bot {
-            let Some(account) = by_name.filter(|account| account.password_hash.is_empty()) else { return Ok(None) };
-            let is_unused =
-                (account.disabled || account.role() == Role::Bot) && view.get(&Key::Bot(UserId(account.id)))?.is_none();
+        if is_anonymous {
+            let is_unused = account.password_hash.is_empty()
+                && (account.disabled || account.role() == Role::Bot)
+                && view.get(&Key::Bot(UserId(account.id)))?.is_none();
             return Ok(is_unused.then_some((account, MatchReason::Username)));
         }
-        if let Some(account) = &by_name
-            && !differ(email, email_hash(&email_of(pass, account)?))
-        {
-            return Ok(Some((account.clone(), MatchReason::Username)));
-        }
-        let by_email = usable(self.by_email.get(&email).map(|id| user(pass, *id)).transpose()?.flatten())?;
-        Ok(by_email.map(|user| (user, MatchReason::Email)).or(by_name.map(|user| (user, MatchReason::DifferentEmail))))
+        let reason = match found.doubt {
+            Some(Doubt::DifferentEmail) => MatchReason::DifferentEmail,
+            Some(Doubt::SharedEmail) => MatchReason::SharedEmail,
+            _ if found.by_name => MatchReason::Username,
+            _ => MatchReason::Email,
+        };
+        Ok(Some((account, reason)))
     }
 }
 

@@ -1,6 +1,7 @@
 // Public channels that one may join or open, with search and paging.
-import { Button } from "@mantine/core";
+import { Button, Checkbox } from "@mantine/core";
 import { keepPreviousData, useInfiniteQuery } from "@tanstack/react-query";
+import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import * as calls from "../../api/calls";
 import type { Channel } from "../../api/types";
@@ -15,9 +16,10 @@ export default function BrowseChannels() {
   const { t } = useTranslation();
   const join = useJoin();
   const search = useSearchText();
+  const [archived, setArchived] = useState(false);
   const found = useInfiniteQuery({
-    queryKey: ["browse", search.query],
-    queryFn: ({ pageParam }) => calls.browseChannels(search.query, pageParam),
+    queryKey: ["browse", search.query, archived],
+    queryFn: ({ pageParam }) => calls.browseChannels(search.query, pageParam, archived),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (last) => last.next_cursor ?? undefined,
     placeholderData: keepPreviousData,
@@ -43,6 +45,7 @@ export default function BrowseChannels() {
           {t("common.more")}
         </Button>
       ) : null}
+      <Checkbox label={t("browse.archived")} checked={archived} onChange={() => setArchived(!archived)} />
     </div>
   );
 }

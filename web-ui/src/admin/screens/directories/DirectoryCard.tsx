@@ -12,9 +12,10 @@ import { Card, Facts } from "../../ui/Page";
 import { State } from "../../ui/State";
 import { When } from "../../ui/When";
 import * as calls from "./calls";
+import { Decisions } from "./Decisions";
 import { foldedFields, useFieldWords } from "./fields";
 import { Rules } from "./Groups";
-import { Linking, Waiting } from "./Linking";
+import { Linking } from "./Linking";
 import { Fold, Names, Redirects, TroubleNote, Warnings } from "./parts";
 import { Removal } from "./Removal";
 
@@ -60,7 +61,7 @@ export function DirectoryCard({ directory }: Props) {
           [t("directories.checked"), state.checked_ms ? <When key="when" ms={state.checked_ms} /> : t("console.never")],
         ]}
       />
-      <Waiting directory={directory} />
+      <Decisions directory={directory} items={state.waiting} note={t("directories.link.waiting")} canAct={canChange} />
       <Fold title={t("directories.settings")}>
         <Facts items={fields.map((field) => [label(field), String(settings[field])])} />
         <Rules rules={settings.groups} />
@@ -131,7 +132,7 @@ function Buttons({ directory }: Props) {
         <Button variant="default" loading={read.isPending} onClick={() => read.mutate(undefined)}>
           {t(provider ? "directories.check" : "directories.read")}
         </Button>
-        {provider ? null : (
+        {directory.settings.accounts ? null : (
           <Button variant="default" onClick={() => setOpen("link")}>
             {t("directories.link.open")}
           </Button>

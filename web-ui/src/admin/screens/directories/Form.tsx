@@ -8,6 +8,7 @@ import { useGoTo } from "../../address";
 import { useAct } from "../../reading";
 import { Card, Page } from "../../ui/Page";
 import { Back } from "../people/parts";
+import { Accounts } from "./Accounts";
 import { Connection } from "./Connection";
 import * as calls from "./calls";
 import { asText, type Field, settingsOf, type Typed } from "./fields";
@@ -23,6 +24,7 @@ export function Form({ directory, presets }: { directory: calls.Directory | unde
   const [kind, setKind] = useState(held?.settings.kind ?? "active_directory");
   const [typed, setTyped] = useState<Typed>({});
   const [rules, setRules] = useState(held?.settings.groups ?? []);
+  const [source, setSource] = useState<calls.AccountSource | null>(held?.settings.accounts ?? null);
   const [tested, setTested] = useState<{ result: calls.Tested; body: calls.Body } | null>(null);
   const test = useAct(
     (body: calls.Body) => calls.test(body, held),
@@ -38,7 +40,10 @@ export function Form({ directory, presets }: { directory: calls.Directory | unde
   if (!preset) return null;
 
   const body = {
-    settings: settingsOf(preset, held?.settings, typed, rules),
+    settings: {
+      ...settingsOf(preset, held?.settings, typed, rules),
+      accounts: kind === "oidc" ? source : null,
+    } as calls.Settings,
     ...(typed.secret ? { secret: typed.secret } : {}),
   };
   const current = JSON.stringify(tested?.body) === JSON.stringify(body);
@@ -85,6 +90,14 @@ export function Form({ directory, presets }: { directory: calls.Directory | unde
                   </fieldset>
                 )}
                 <Connection preset={preset} saved={held !== undefined} textOf={textOf} onText={onText} error={error} />
+                {kind === "oidc" ? (
+                  <Accounts
+                    source={source}
+                    onSource={setSource}
+                    domains={textOf("domains")}
+                    onDomains={(text) => onText("domains", text)}
+                  />
+                ) : null}
               </form>
             </Card>
           </div>

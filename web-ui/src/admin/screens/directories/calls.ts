@@ -13,6 +13,9 @@ export type Warning = Schemas["DirectoryWarning"];
 export type Candidate = Schemas["Candidate"];
 export type Tested = Whole<Schemas["DirectoryTest"]>;
 export type Pair = Pick<Candidate, "person" | "account">;
+export type LinkRequest = Schemas["DirectoryLinks"];
+export type LinkResult = Schemas["DirectoryLinksResult"];
+export type AccountSource = NonNullable<Schemas["DirectorySettings"]["accounts"]>;
 export interface Body {
   settings: Settings;
   secret?: string;
@@ -37,5 +40,5 @@ export const remove = (held: Directory, force: boolean) =>
 export const accounts = (held: Directory) => unwrap(http.GET(`${ONE}/accounts`, { params: at(held) }));
 export const sync = (held: Directory, body: { confirm?: number }) =>
   unwrap(http.POST(`${ONE}/sync`, { params: at(held), body }));
-export const link = (held: Directory, body: { dry_run?: boolean; pairs?: Pair[] }) =>
+export const link = (held: Directory, body: LinkRequest) =>
   unwrap(http.POST(`${ONE}/links`, { params: at(held), body }));

@@ -3,7 +3,7 @@ import { useWords } from "../../words";
 import type { Settings } from "./calls";
 
 export type Kind = Settings["kind"];
-export type Field = Exclude<keyof Settings, "kind" | "groups"> | "secret";
+export type Field = Exclude<keyof Settings, "kind" | "groups" | "accounts"> | "secret";
 /** What somebody typed, as they typed it. */
 export type Typed = Partial<Record<Field, string>>;
 
@@ -50,7 +50,7 @@ export function settingsOf(
     "ca_pem",
     "account",
     "sign_in_group",
-    ...(kind === "oidc" ? [] : ["base" as const]),
+    ...(kind === "oidc" ? ["domains" as const] : ["base" as const]),
     ...foldedFields(kind),
   ] as const;
   const changed = shown.flatMap((field): [Field, unknown][] => {

@@ -35,15 +35,16 @@ export function Names({ names }: { names: readonly string[] }) {
   );
 }
 
-export function Named({ name, username }: { name: string; username: string }) {
+export function Named({ name, username, email }: { name: string; username: string; email?: string | undefined }) {
   return (
-    <span>
+    <span className="di-named">
       {name} <span className="hf-dim">{username}</span>
+      {email && email !== username ? <small className="hf-dim">{email}</small> : null}
     </span>
   );
 }
 
-/** People of a directory, each beside the account that has their name. */
+/** People of a directory, each beside an account that may be theirs. */
 export function Candidates({
   items,
   act,
@@ -58,10 +59,18 @@ export function Candidates({
       <Table<Candidate>
         label={t("directories.link.open")}
         columns={[
-          { name: t("directories.link.there"), cell: (row) => <Named name={row.display_name} username={row.person} /> },
+          {
+            name: t("directories.link.there"),
+            cell: (row) => <Named name={row.display_name} username={row.person} email={row.email} />,
+          },
           {
             name: t("directories.link.here"),
-            cell: (row) => <Named name={row.account_display_name} username={row.account} />,
+            cell: (row) => (
+              <div>
+                <Named name={row.account_display_name} username={row.account} email={row.account_email} />
+                {row.doubt ? <small className="di-doubt">{t(`directories.link.doubt.${row.doubt}`)}</small> : null}
+              </div>
+            ),
           },
           ...(act ? [{ name: t("console.actions"), cell: act, end: true }] : []),
         ]}

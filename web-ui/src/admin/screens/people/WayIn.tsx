@@ -10,7 +10,7 @@ import { Card, Facts } from "../../ui/Page";
 import * as calls from "./calls";
 import { nameOf } from "./parts";
 
-const ACTS = { reset: calls.resetFactor, unlink: calls.unlink };
+const ACTS = { reset: calls.resetFactor, unlink: calls.unlink, undo: calls.undoLink };
 
 export const useWay = (user: User) => useRead(["sign-in", user.id], () => calls.way(user.id));
 
@@ -41,6 +41,7 @@ export function WayIn({ user, mayChange }: { user: User; mayChange: boolean }) {
         <div className="st-buttons">
           {way.second_factor ? <Taking what="reset" user={user} /> : null}
           {way.directory_id ? <Taking what="unlink" user={user} /> : null}
+          {way.directory_id ? <Taking what="undo" user={user} /> : null}
         </div>
       ) : null}
     </Card>

@@ -48,6 +48,8 @@ export const resetFactor = (id: string) =>
   unwrap(http.DELETE(`${V1}/users/{user_id}/second-factor`, { params: { path: { user_id: id } } }));
 export const unlink = (id: string) =>
   unwrap(http.DELETE(`${V1}/users/{user_id}/directory`, { params: { path: { user_id: id } } }));
+export const undoLink = (id: string) =>
+  unwrap(http.DELETE(`${V1}/users/{user_id}/directory`, { params: { path: { user_id: id }, query: { undo: true } } }));
 export const sessions = (id: string) =>
   unwrap(http.GET(`${V1}/users/{user_id}/sessions`, { params: { path: { user_id: id } } }));
 export const endSession = (id: string, session: string) =>

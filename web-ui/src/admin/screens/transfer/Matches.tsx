@@ -21,6 +21,7 @@ const FILTERS = [
   "different_email",
   "messages",
   "deactivated",
+  "shared_email",
   "manual",
   "guest",
 ] as const;

@@ -12,6 +12,7 @@ import type { ImportJob } from "./calls";
 import type { Draft, DraftProps } from "./draft";
 
 const SOURCE_CHARS_MAX = 255;
+const MISSING = ["missing_in_export", "file_not_in_export", "channel_missing"];
 
 type Props = DraftProps & { job: ImportJob | null };
 
@@ -28,6 +29,15 @@ export function Options({ job, draft, onChange, onPreview }: Props & { onPreview
           onChange={(event) => onPreview({ ...draft, latest: event.currentTarget.checked })}
         />
       ) : null}
+      {draft.complete || MISSING.some((rule) => job?.report?.ledger.losses[rule]) ? (
+        <Checkbox
+          label={t("transfer.options.complete")}
+          description={t("transfer.options.complete_hint")}
+          checked={draft.complete}
+          onChange={(event) => onPreview({ ...draft, complete: event.currentTarget.checked })}
+        />
+      ) : null}
+      <Teams job={job} draft={draft} onChange={onChange} />
       <details className="tr-details" open={job?.code === "import_invalid_match"}>
         <summary>{t("transfer.manual.title")}</summary>
         <div className="hf-stack">
@@ -46,6 +56,24 @@ export function Options({ job, draft, onChange, onPreview }: Props & { onPreview
         />
       </details>
     </div>
+  );
+}
+
+function Teams({ job, draft, onChange }: Props) {
+  const { t } = useTranslation();
+  const teams = job?.report?.closed_teams ?? [];
+  if (teams.length === 0) return null;
+  return (
+    <Checkbox.Group
+      label={t("transfer.options.teams")}
+      description={t("transfer.options.teams_hint")}
+      value={draft.public_teams ?? teams.filter((team) => team.is_public).map((team) => team.id)}
+      onChange={(public_teams) => onChange({ ...draft, public_teams })}
+    >
+      {teams.map(({ id, name, channels }) => (
+        <Checkbox key={id} mt="xs" value={id} label={t("transfer.options.team", { name, number: channels })} />
+      ))}
+    </Checkbox.Group>
   );
 }
 

@@ -10,7 +10,15 @@ import { useWords } from "../../words";
 import type { Findings, ImportReport } from "./calls";
 
 const KINDS = ["people", "channels", "messages", "other"] as const;
-const ADDITIONS = ["accounts", "replies", "updated_messages", "reactions", "pins", "files"] as const;
+const ADDITIONS = [
+  "accounts",
+  "replies",
+  "updated_messages",
+  "removed_messages",
+  "reactions",
+  "pins",
+  "files",
+] as const;
 const RESOURCES = ["disk_bytes_needed", "disk_bytes_free", "memory_bytes_needed"] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -50,7 +58,7 @@ export function Report({ report }: { report: ImportReport }) {
       >
         <Table label={title} columns={columns} rows={KINDS} keyOf={(kind) => kind} empty={null} />
         <Cards>
-          <Facts items={ADDITIONS.map((name) => [t(`transfer.fact.${name}`), number(additions[name])])} />
+          <Facts items={ADDITIONS.map((name) => [t(`transfer.fact.${name}`), number(additions[name] ?? 0)])} />
           <Facts
             items={[
               [t("transfer.fact.file_bytes"), bytes(additions.file_bytes)],
@@ -64,7 +72,30 @@ export function Report({ report }: { report: ImportReport }) {
       <Rules title={t("transfer.report.failed")} groups={KINDS.map((kind) => [ledger[kind].failed, kind])} />
       <Rules title={t("transfer.report.losses")} groups={[[ledger.losses]]} />
       <Rules title={t("transfer.report.skipped")} groups={KINDS.map((kind) => [ledger[kind].skipped, kind])} />
+      <Fields ledger={ledger} />
     </>
+  );
+}
+
+function Fields({ ledger }: Pick<ImportReport, "ledger">) {
+  const { t } = useTranslation();
+  const groups = (["dropped_fields", "unknown_fields"] as const)
+    .map((name) => ({ name, fields: Object.entries(ledger[name] ?? {}) }))
+    .filter(({ fields }) => fields.length > 0);
+  if (groups.length === 0) return null;
+  return (
+    <Card title={t("transfer.report.fields")}>
+      {groups.map(({ name, fields }) => (
+        <details key={name} className="tr-details">
+          <summary>{t(`transfer.report.${name}`, { number: fields.length })}</summary>
+          <div className="tr-lines">
+            {fields.map(([field, count]) => (
+              <code key={field}>{`${field} × ${number(count)}`}</code>
+            ))}
+          </div>
+        </details>
+      ))}
+    </Card>
   );
 }
 

@@ -5,6 +5,9 @@ export interface Draft {
   zone: string | null;
   source: string;
   latest: boolean;
+  complete: boolean;
+  /** null: as in the last run. */
+  public_teams: string[] | null;
   /** By person: the username of an existing account, or "" for a new one. */
   accounts: ReadonlyMap<string, string>;
   channels: ReadonlyMap<string, boolean>;
@@ -19,12 +22,16 @@ export const toDraft = ({
   zone = null,
   source = "",
   latest = false,
+  complete = false,
+  public_teams = null,
   accounts = {},
   channels = {},
 }: ImportOptions): Draft => ({
   zone,
   source,
   latest,
+  complete,
+  public_teams,
   accounts: new Map(Object.entries(accounts)),
   channels: new Map(Object.entries(channels)),
 });
@@ -55,8 +62,8 @@ export const countUndecided = (draft: Draft, report: ImportReport): number =>
 /** Whether the preview shows what an import would do now. It assumes that undecided matches are confirmed, and may not list all. */
 export function isPreviewCurrent(draft: Draft, { options, report }: Pick<ImportJob, "options" | "report">): boolean {
   const before = toDraft(options);
-  if (!report || draft.zone !== before.zone || draft.source !== before.source || draft.latest !== before.latest)
-    return false;
+  const plain = ({ accounts, channels, ...rest }: Draft) => JSON.stringify(rest);
+  if (!report || plain(draft) !== plain(before)) return false;
   if (countUndecided(before, report) < report.undecided) return false;
   return matchesOf(report).every(
     (match) => (decisionOf(draft, match) === "rejected") === (match.decision === "rejected"),

@@ -1,0 +1,96 @@
+//! What was deleted or edited in the source between two runs.
+
+use serde_json::{Value, json};
+use tempfile::NamedTempFile;
+
+use super::{plain, refused_job, two_people};
+use crate::support::imports::{lost, slack_message, slack_ts, zip_of};
+use crate::support::{Options, Server};
+
+fn slack(day: &Value) -> NamedTempFile {
+    let files = [
+        ("users.json", json!([{"id": "U1", "name": "ann"}]).to_string()),
+        ("channels.json", json!([{"id": "C1", "name": "ops", "members": ["U1"]}]).to_string()),
+        ("ops/2016-02-07.json", day.to_string()),
+        ("__uploads/F1/salaries.txt", "12345".to_owned()),
+        ("attachments/F2-plan.txt", "plan".to_owned()),
+    ];
+    zip_of(files.map(|(name, content)| (name.to_owned(), content)))
+}
+
+#[tokio::test]
+async fn stated_deletions_and_edits_leave_only_what_a_hold_preserves() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let say = |second, text, more| slack_message("U1", second, text, more);
+    let (in_thread, plan) = (json!({"thread_ts": slack_ts(1)}), json!({"id": "F2", "name": "plan.txt"}));
+    let broadcast = json!({"thread_ts": slack_ts(1), "subtype": "thread_broadcast"});
+    let first = json!([
+        say(1, "secret root", in_thread.clone()),
+        say(2, "secret reply", in_thread),
+        say(3, "secret broadcast", broadcast.clone()),
+        say(4, "list", json!({"files": [{"id": "F1", "name": "salaries.txt"}, plan]})),
+        say(5, "", json!({"files": [{"id": "F1", "name": "salaries.txt"}]})),
+    ]);
+    let mut edited = say(3, "corrected", broadcast);
+    edited["edited"] = json!({"ts": slack_ts(8)});
+    let latest = json!([
+        say(1, "This message was deleted.", json!({"subtype": "tombstone", "thread_ts": slack_ts(1)})),
+        say(9, "", json!({"subtype": "message_deleted", "original": {"ts": slack_ts(2), "thread_ts": slack_ts(1)}})),
+        edited,
+        say(4, "list", json!({"files": [{"id": "F1", "mode": "tombstone"}, plan]})),
+        say(5, "", json!({"files": [{"id": "F1", "mode": "tombstone"}]})),
+        say(10, "last day", json!({})),
+    ]);
+    server.import_zip(&slack(&first), &[]).await;
+    server.command(&["hold", "place", "Case", "--user", "ann"]).run().await.expect(0);
+    let report = server.import_zip(&slack(&latest), &[]).await;
+    assert_eq!(["removed_in_source", "file_removed", "missing_in_export"].map(|rule| lost(&report, rule)), [3, 1, 0]);
+    // Neither export changes anything now.
+    for day in [&first, &latest] {
+        assert_eq!(server.import_zip(&slack(day), &[]).await["ledger"]["messages"]["imported"], 0);
+    }
+    server.finish_import().await;
+
+    let ann = server.imported_person("ann").await;
+    let channel = ann.conversation("ops").await;
+    let thread = ann.history(&channel).await[0]["thread"]["id"].as_str().unwrap().to_owned();
+    assert_eq!(ann.bodies(&channel).await, ["", "corrected", "list", "", "last day"]);
+    assert_eq!(ann.bodies(&thread).await, ["", "corrected"]);
+    let files = ann.history(&channel).await[2]["files"].take();
+    assert_eq!((files.as_array().unwrap().len(), &files[0]["name"]), (1, &json!("plan.txt")));
+    for stream in [&channel, &thread] {
+        assert_eq!(
+            ann.api.get(&format!("/channels/{stream}/messages/2/earlier")).await.expect(200)["items"],
+            json!([])
+        );
+    }
+    ann.until_found("secret", &[]).await;
+    assert!(owner.api.get("/admin/holds").await.expect(200)["preserved"].as_u64().unwrap() >= 5);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn what_the_latest_export_lacks_is_reported_and_goes_only_if_it_is_declared_complete() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let kept = two_people().post("hall", plain("ann", 1, "stays")).post("hall", plain("ann", 9, "newest"));
+    let first = kept.clone().post("hall", plain("bob", 2, "gone")).direct(&["ann", "bob"], plain("bob", 3, "gone too"));
+    server.import(&first.channel("old", "O").post("old", plain("ann", 4, "gone with its channel")), &[]).await;
+    let report = server.import(&kept, &[]).await;
+    assert_eq!(["missing_in_export", "channel_missing"].map(|rule| lost(&report, rule)), [3, 2]);
+    let ann = server.imported_person("ann").await;
+    let (hall, direct) = (ann.conversation("hall").await, ann.conversation("").await);
+    assert_eq!(ann.bodies(&hall).await, ["stays", "gone", "newest"]);
+
+    let damaged = kept.clone().post("hall", json!({"user": "bob", "message": 7}));
+    for export in [damaged, two_people().post("hall", plain("ann", 1, "stays"))] {
+        let job = refused_job(&server.try_import(export.zip().path(), &["--complete"]).await);
+        assert_eq!(job["code"], "import_not_complete");
+    }
+    assert_eq!(server.import(&kept, &["--complete"]).await["additions"]["removed_messages"], 3);
+    server.finish_import().await;
+    assert_eq!(ann.bodies(&hall).await, ["stays", "", "newest"]);
+    assert_eq!(ann.bodies(&direct).await, [""]);
+    assert_eq!(ann.api.get("/channels/browse?archived=true").await.expect(200)["items"], json!([]));
+    assert!(owner.audited("history.import").await.iter().any(|record| record["after"]["removed_messages"] == 3));
+    server.stop().await;
+}
