@@ -10,7 +10,8 @@ umask 022 # the service has to read what is installed, whatever root's umask is
 zh=
 case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh*) zh=1 ;; esac
 t() { if [ -n "$zh" ]; then printf '%s\n' "$2"; else printf '%s\n' "$1"; fi; }
-say() { t "$@"; }
+# The terminal or pipe may be gone. In a subshell, because bash would keep the unwritten text for its next output.
+say() { (t "$@") || true; }
 plan() { t "  - $1" "  - $2"; }
 fail() { t "install.sh: $1" "install.sh：$2" >&2; exit 1; }
 misused() { t "install.sh: $1" "install.sh：$2" >&2; t "See: sh install.sh --help" "用法见：sh install.sh --help" >&2; exit 2; }
@@ -324,14 +325,23 @@ confirm() { # confirm ENGLISH CHINESE
 # --- Changes, each with its undoing ---------------------------------------------------------------------------------------
 
 undo=
+ignore_signals() { trap '' INT QUIT TERM HUP; }
+# A dropped SSH session sends SIGHUP twice. SIGPIPE gets a handler, because the commands in pipelines would inherit ignoring it.
+exit_on_signals() {
+  trap 'ignore_signals; exit 130' INT QUIT TERM HUP
+  trap : PIPE
+}
+
+# Nothing here may depend on being able to print.
 finish() {
   code=$?
+  ignore_signals
+  set +e
   trap - EXIT
-  trap '' INT TERM HUP
   if [ "$code" != 0 ] && [ -n "$undo" ]; then
+    trap '' PIPE
     say "Undoing what was done." "正在恢复原状。" >&2
-    set +e
-    for step in $undo; do "$step" >&2; done
+    for step in $undo; do "$step" </dev/null >&2; done
     if [ -n "${stays_down:-}" ]; then say "Version $before is installed again, but does not start either: see journalctl -u holdfast." \
       "已恢复到版本 $before，但它同样无法启动，原因见 journalctl -u holdfast。" >&2
     elif [ -n "$before" ]; then say "Holdfast is as it was before: $before." "磐信已恢复到原来的版本：$before。" >&2
@@ -674,7 +684,7 @@ install_all() {
   [ -z "$dry" ] || { say "Nothing was changed (--dry-run)." "没有做任何更改（--dry-run）。"; exit 0; }
   confirm "Go on?" "继续吗？"
   trap finish EXIT
-  trap 'exit 130' INT TERM HUP
+  exit_on_signals
   program=$lib/$version/bin/holdfast
   make_user
   make_data
@@ -692,10 +702,12 @@ install_all() {
   take_role
   switch_program
   if [ -n "$systemd" ]; then write_units; start_server; fi
+  ignore_signals
   undo=
   [ -z "$copied" ] || link_files "$data" "$data_copy" # those of the last moments
   note_data
   tidy_up
+  exit_on_signals
   tell_end
 }
 

@@ -25,7 +25,7 @@ check_signature() { # check_signature ARGUMENTS-OF-INSTALL.SH...
   # Only root can change this copy, and programs may be run there.
   checking=$(mktemp -d "$lib/.checking.XXXXXX")
   trap 'rm -rf "$checking"' EXIT
-  trap 'exit 130' INT TERM HUP
+  exit_on_signals
   cp "$archive" "$checking/archive"
   [ -n "$unsigned" ] || verify_archive
   mkdir "$checking/release"
