@@ -403,7 +403,7 @@ allow_program() {
 stop_server() { # one that has nothing to change goes on as it is
   [ "$role" = new ] && [ "$installed" = "$version" ] && [ "$data" = "$known_data" ] || changed=1
   [ -n "$was_running" ] && { [ -n "$changed" ] || [ -z "$start" ]; } || return 0
-  undo="undo_rollback undo_start $undo" # the old server reads the record when it starts
+  undo="undo_start $undo"
   sc stop holdfast.service
 }
 
@@ -693,7 +693,6 @@ install_all() {
   check_config
   place_keys
   begin_copy
-  record_rollback
   hold_level
   # From here on the old server stands still; whatever fails starts it again, after all else has been undone.
   stop_server
@@ -701,6 +700,7 @@ install_all() {
   write_settings
   take_role
   switch_program
+  record_rollback
   if [ -n "$systemd" ]; then write_units; start_server; fi
   ignore_signals
   undo=

@@ -91,10 +91,22 @@ check_config() {
 
 # --- The rollback ---------------------------------------------------------------------------------------------------------
 
-rollback='' recording=''
+# Comes before the switch: after a power cut the new version may start at once, and must write nothing that the old one cannot read.
+# A pair keeps its level in its settings, which only a running server can change.
+held='' earlier_hold=''
+undo_hold() {
+  if [ -z "$earlier_hold" ]; then $as_server rm -f "$data/update-hold"
+  else $as_server sh -c 'umask 077 && echo "$1" >"$2"' - "$earlier_hold" "$data/update-hold"; fi
+}
+hold_level() {
+  [ -n "$before" ] && [ "$role" = new ] && has_data || return 0
+  earlier_hold=$($as_server cat "$data/update-hold" 2>/dev/null) || earlier_hold=
+  undo="undo_hold $undo"
+  if "$program" --json update hold --data "$data" --from "$before" | grep -q '"level_held": [0-9]'; then held=1; fi
+}
+
+rollback=''
 undo_rollback() {
-  [ -n "$recording" ] || return 0
-  recording=
   if [ -e "$lib/update.json.before" ]; then
     mv "$lib/update.json.before" "$lib/update.json"
     $as_server cp --remove-destination "$lib/update.json" "$base/update/state.json"
@@ -103,23 +115,18 @@ undo_rollback() {
     $as_server rm -f "$base/update/state.json"
   fi
 }
-# Comes before the new version starts, which then writes nothing that the old one cannot read.
+# The record says that the update succeeded, so it comes after the switch. From then on it holds the level in place of hold_level.
 record_rollback() {
   [ -n "$installed" ] && [ "$installed" != "$version" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
   [ "$role" = new ] && has_data || return 0
   rm -f "$lib/update.json.before"
   [ ! -e "$lib/update.json" ] || cp -p "$lib/update.json" "$lib/update.json.before"
-  recording=1 undo="undo_rollback $undo"
+  undo="undo_rollback $undo"
   $as_server mkdir -p -m 0700 "$base/update"
   level=$("$lib/$installed/bin/holdfast" update level 2>/dev/null) || level=
-  if "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null; then rollback=1; fi
-}
-
-# The same where the update service cannot roll back.
-held=''
-hold_level() {
-  [ -z "$rollback" ] && [ -n "$before" ] && [ "$role" = new ] && has_data || return 0
-  if "$program" --json update hold --data "$data" --from "$before" | grep -q '"level_held": [0-9]'; then held=1; fi
+  "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null || return 0
+  rollback=1 held=
+  undo_hold
 }
 
 tell_rollback() {
