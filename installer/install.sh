@@ -255,6 +255,8 @@ check_all() {
   check_machine
   check_versions
   check_mounts
+  check_access
+  [ -z "$systemd" ] || check_masks
   [ -n "$user_mode" ] || check_fapolicyd "$lib/"
   check_signature "$@"
   check_room "$lib" 150
@@ -729,6 +731,7 @@ remove_all() {
     say "Holdfast is not installed here: nothing to remove." "本机没有安装磐信，无需卸载。"
     exit 0
   fi
+  check_writable "$lib" "${link%/*}" "${keys%/*}" "$units" ${purge:+"$data"}
   say "This will be removed: the service and the program, $lib." "将卸载系统服务和程序（$lib）。"
   if [ -n "$purge" ]; then say "ALL MESSAGES AND ACCOUNTS ARE DELETED: $data" "所有消息和账号都会被删除：$data"
   else say "The data stay: $data" "数据保留：$data"; fi

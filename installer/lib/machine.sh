@@ -44,10 +44,46 @@ check_mounts() {
   ! is_mounted_with noexec "$lib" ||
     fail "$mount_point is mounted with noexec, so the server could not run from $lib. Mount a file system without that option there, or install the deb or rpm package" \
       "$mount_point 以 noexec 方式挂载，服务器无法从 $lib 运行。请在该位置挂载不带此选项的文件系统，或改用 deb 或 rpm 软件包"
-  for path in "$lib" "${link%/*}" "$data"; do
+  check_writable "$lib" "${link%/*}" "$base" "$data" "${keys%/*}" ${systemd:+"$units" "$extra"}
+}
+
+check_writable() { # check_writable FOLDER...
+  for path in "$@"; do
     ! is_mounted_with ro "$path" ||
       fail "$mount_point is mounted read-only, so $path cannot be written: mount -o remount,rw $mount_point" \
         "$mount_point 以只读方式挂载，无法写入 $path：mount -o remount,rw $mount_point"
+    path=$(existing_folder "$path")
+    [ -w "$path" ] || fail "$path cannot be written: check its mount options, its permissions and lsattr -d $path" \
+      "无法写入 $path：请检查它的挂载选项、权限和 lsattr -d $path"
+  done
+}
+
+# The installer sets the permissions of its own folders, but not of those above them.
+check_access() {
+  [ -z "$user_mode" ] || return 0
+  if id "$server_user" >/dev/null 2>&1; then
+    choose_as_server
+    as_probe=$as_server
+  else # nobody stands in for it, in the group that it would join
+    group_id=$(getent group "$server_user" | cut -d: -f3)
+    as_probe="runuser -u nobody ${group_id:+-g $server_user} --"
+    ! has_setpriv || as_probe="setpriv --reuid=65534 --regid=${group_id:-65534} --clear-groups --"
+  fi
+  $as_probe test -d / 2>/dev/null || return 0
+  for path in "$lib" "$base" "$data"; do
+    folder=$(dirname "$(realpath -m "$path")") closed=
+    case $folder/ in "$base"/*) continue ;; esac
+    folder=$(existing_folder "$folder")
+    while [ "$folder" != / ] && ! $as_probe test -x "$folder"; do closed=$folder folder=$(dirname "$folder"); done
+    [ -z "$closed" ] || fail "the user $server_user cannot enter $closed, and so cannot reach $path: chmod o+x $closed" \
+      "用户 $server_user 无法进入 $closed，因此无法访问 $path：chmod o+x $closed"
+  done
+}
+
+check_masks() {
+  for name in holdfast.service holdfast-update.path holdfast-update.service; do
+    ! is_masked "$units/$name" ||
+      fail "$name is masked. Run: systemctl ${user_mode:+--user }unmask $name" "$name 已被屏蔽（masked）。请执行：systemctl ${user_mode:+--user }unmask $name"
   done
 }
 

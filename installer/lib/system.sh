@@ -17,6 +17,8 @@ check_versions() {
       "磐信需要 systemd 219 或更高版本，本机是 $systemd_version：请升级系统（RHEL 和 CentOS 从 7.2 起满足要求）"
 }
 
+is_masked() { [ "$(readlink -f "$1")" = /dev/null ]; } # is_masked UNIT-FILE
+
 create_user() { # create_user NAME HOME: in the group of that name, which may exist already
   user_group=--user-group
   ! getent group "$1" >/dev/null || user_group=--gid=$1
