@@ -437,78 +437,6 @@ switch_program() {
 
 # --- The service ----------------------------------------------------------------------------------------------------------
 
-# What docs/OPERATIONS.md says about a service made by hand. Not "ProtectSystem=full": that one is kept, as backups may go
-# to any folder under it.
-documented_lines() {
-  cat <<'TEXT'
-User=holdfast
-ExecStart=/usr/local/bin/holdfast serve --data /var/lib/holdfast/data
-StateDirectory=holdfast
-StateDirectoryMode=0700
-LimitNOFILE=65536
-TimeoutStopSec=30
-Restart=on-failure
-RestartSec=2
-AmbientCapabilities=CAP_NET_BIND_SERVICE
-NoNewPrivileges=yes
-PrivateTmp=yes
-ProtectSystem=strict
-ProtectHome=yes
-TEXT
-}
-
-# What somebody has added to the old unit goes on, in a file of its own: another place for the data, permissions for a hook.
-keep_own_settings() {
-  shipped=$lib/$installed/holdfast.service
-  [ ! -e "$lib/.same" ] || shipped=$lib/.same/holdfast.service
-  if [ -n "$by_hand" ]; then documented_lines; else cat "$shipped"; fi >"$lib/.known" 2>/dev/null || return 0
-  own=$(awk -v program="$lib/current/bin/holdfast" '
-    NR == FNR { known[$0] = 1; next }
-    /^\[/ { service = ($0 == "[Service]"); next }
-    !service || /^[ \t]*([#;]|$)/ || known[$0] { next }
-    /^ExecStart=/ { sub(/^ExecStart=[^ ]+/, "ExecStart=" program); print "ExecStart=" }
-    { print }' "$lib/.known" "$units/holdfast.service.before")
-  rm -f "$lib/.known"
-  [ -n "$own" ] || return 0
-  mkdir -p "$extra"
-  printf '# Taken over from the service that was here before.\n[Service]\n%s\n' "$own" >>"$extra/10-kept.conf"
-  say "Your own settings of the service are kept, in $extra/10-kept.conf." "您对系统服务的自定义设置已保留在 $extra/10-kept.conf。"
-}
-
-undo_units() {
-  [ -n "$before" ] || disable_and_stop holdfast.service
-  [ -n "$was_running" ] || sc stop holdfast.service
-  if [ -z "$installed$user_mode" ]; then
-    disable_and_stop holdfast-update.path
-    rm -f "$units/holdfast-update.path" "$units/holdfast-update.service" "$NO_AMBIENT"
-  fi
-  [ -n "$had_kept" ] || rm -f "$extra/10-kept.conf"
-  rmdir "$extra" 2>/dev/null
-  if [ -e "$units/holdfast.service.before" ]; then mv "$units/holdfast.service.before" "$unit"; else rm -f "$unit"; fi
-  sc daemon-reload
-  sc reset-failed holdfast.service 2>/dev/null
-}
-write_units() {
-  [ -n "$user_mode" ] || adapt_to_kernel
-  if [ -z "$changed" ] && { [ -n "$user_mode" ] || cmp -s "$unit" "$here/holdfast.service"; }; then sc daemon-reload; return 0; fi
-  changed=1
-  had_kept=
-  [ ! -e "$extra/10-kept.conf" ] || had_kept=1
-  undo="undo_units $undo"
-  mkdir -p "$units"
-  [ ! -e "$unit" ] || cp -p "$unit" "$units/holdfast.service.before"
-  if [ -n "$user_mode" ]; then user_unit >"$unit"; else
-    [ ! -e "$unit" ] || cmp -s "$unit" "$here/holdfast.service" || keep_own_settings
-    for file in holdfast.service holdfast-update.path holdfast-update.service; do
-      cp "$here/$file" "$units/$file"
-      chmod 0644 "$units/$file"
-    done
-  fi
-  write_start_line
-  if has restorecon; then restorecon -R "$units" >/dev/null 2>&1 || true; fi
-  sc daemon-reload
-}
-
 undo_start_line() {
   if [ -e "$drop_in.before" ]; then mv "$drop_in.before" "$drop_in"; else rm -f "$drop_in"; fi
 }
@@ -533,23 +461,6 @@ write_start_line() {
     printf '# Written by install.sh.\n[Service]\nExecStart=\nExecStart=%s\n' "$command"
     [ -n "$user_mode" ] || printf 'ReadWritePaths="%s"\n[Unit]\nRequiresMountsFor="%s"\n' "$data" "$data"
   } >"$drop_in"
-}
-
-user_unit() {
-  cat <<'TEXT'
-[Unit]
-Description=Holdfast team chat
-
-[Service]
-ExecStart=%h/.local/lib/holdfast/current/bin/holdfast serve --data %h/.local/share/holdfast/data
-UMask=0077
-TimeoutStopSec=30
-Restart=on-failure
-RestartSec=2
-
-[Install]
-WantedBy=default.target
-TEXT
 }
 
 undo_start() {
@@ -715,7 +626,8 @@ install_all() {
 
 # What an undoing would have needed. The program of an installation by hand stays as the version before.
 tidy_up() {
-  rm -rf "$lib/.same" "$keys.before" "$units/holdfast.service.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  rm -rf "$lib/.same" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  forget_saved_units
   # The update service runs the last version that became ready.
   if [ -L "$lib/proven" ] && [ -n "$start" ]; then ln -sfn "$version" "$lib/proven"; fi
   if [ -e "$lib/.by-hand" ] && [ -n "$before" ] && [ ! -e "$lib/$before" ]; then
@@ -742,7 +654,7 @@ remove_all() {
     [ -n "$user_mode" ] || disable_and_stop holdfast-update.path 2>/dev/null || true
   fi
   rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
-    "$extra/30-install.conf" "$extra/zz-install.conf"
+    "$extra/30-install.conf" "$extra/zz-install.conf" "$extra"/holdfast*.replaced-*
   [ -n "$user_mode" ] || { rm -f "$NO_AMBIENT"; remove_fapolicyd_rules; }
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
@@ -757,7 +669,7 @@ remove_all() {
 
 main() {
   read_options "$@"
-  for part in system machine data role upgrade; do
+  for part in system machine data role upgrade units; do
     require "lib/$part.sh"
     # shellcheck source=/dev/null
     . "$here/lib/$part.sh"
