@@ -352,16 +352,29 @@ finish() {
   exit "$code"
 }
 
-undo_user() {
-  userdel "$server_user"
+# Lists "user" and "group" if they were there before the installation, for --purge to leave them.
+EXISTING_ACCOUNTS=/etc/holdfast/existing-accounts
+undo_account_note() { rm -f "$EXISTING_ACCOUNTS"; rmdir "${EXISTING_ACCOUNTS%/*}" 2>/dev/null; }
+note_account() { # note_account user|group
+  [ -e "$EXISTING_ACCOUNTS" ] || undo="undo_account_note $undo"
+  mkdir -p "${EXISTING_ACCOUNTS%/*}"
+  echo "$1" >>"$EXISTING_ACCOUNTS"
+}
+existed_before() { grep -qsx "$1" "$EXISTING_ACCOUNTS"; }
+
+remove_user() {
+  group_id=$(getent group "$server_user" | cut -d: -f3)
+  userdel "$server_user" || return 1
   # userdel also removes a group that was there before.
-  [ -z "$had_group" ] || getent group "$server_user" >/dev/null || groupadd --gid "$had_group" "$server_user"
+  ! existed_before group || getent group "$server_user" >/dev/null || groupadd --gid "$group_id" "$server_user"
 }
 make_user() {
   if [ -z "$user_mode" ] && ! id "$server_user" >/dev/null 2>&1; then
-    had_group=$(getent group "$server_user" | cut -d: -f3)
-    undo="undo_user $undo"
+    ! getent group "$server_user" >/dev/null || note_account group
+    undo="remove_user $undo"
     create_user "$server_user" "$base"
+  elif [ -z "$user_mode$before" ] && ! has_data && [ ! -e "$data/holdfast.toml" ]; then # not left by --uninstall
+    note_account user
   fi
   choose_as_server
 }
@@ -661,9 +674,12 @@ remove_all() {
   rm -f "$link" "$keys"
   rm -rf "$lib"
   if [ -n "$purge" ]; then purge_data; else note_data; fi
+  if [ -n "$purge" ] && [ -z "$user_mode" ]; then
+    [ "$server_user" != holdfast ] || existed_before user || remove_user 2>/dev/null || true
+    rm -f "$EXISTING_ACCOUNTS"
+  fi
   [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
   if [ -z "$purge" ]; then say "Holdfast is removed. The data are still in $data." "磐信已卸载。数据仍在 $data。"; return 0; fi
-  [ -n "$user_mode" ] || [ "$server_user" != holdfast ] || userdel holdfast 2>/dev/null || true
   say "Holdfast is removed, with all data." "磐信和全部数据都已删除。"
 }
 
