@@ -17,6 +17,44 @@ refuse_second_installation() {
   exit 1
 }
 
+OWN_UNIT=/etc/systemd/system/holdfast.service
+
+# The administrator's command for the service, as FILE:ExecStart=COMMAND. Empty if the package's applies.
+own_start_line() { grep -sH '^ *ExecStart *= *[^ ]' "$OWN_UNIT" "$OWN_UNIT".d/*.conf | tail -n 1; }
+
+starts_other_binary() { # sets start_file
+  start_file=$(own_start_line)
+  case $start_file in '' | *[=\ \"@+!-]/usr/bin/holdfast[\ \"]* | *[=\ ]/bin/holdfast\ *) return 1 ;; esac
+  start_file=${start_file%%:*}
+}
+
+# Before a first installation. The server of a manual one would keep running in place of the package's.
+refuse_manual_installation() {
+  ! starts_other_binary ||
+    fail "$start_file starts another binary than /usr/bin/holdfast, so this package would not be used. Run \`systemctl disable holdfast; systemctl stop holdfast\`, move that file and the old binary away, and install again. The data stay." \
+      "$start_file 启动的不是 /usr/bin/holdfast，这个软件包不会生效。请执行 \`systemctl disable holdfast; systemctl stop holdfast\`，移走该文件和旧程序，再重新安装。数据会保留。"
+  ! is_running ||
+    fail "A Holdfast service that is not from this package is running. Stop it first: systemctl stop holdfast" \
+      "有一个不属于本软件包的磐信服务正在运行。请先停止它：systemctl stop holdfast"
+}
+
+# Files in /etc and /usr/local belong to the administrator, so a package only names those that take precedence over its own.
+tell_overrides() {
+  if is_masked "$OWN_UNIT"; then
+    say "Warning: holdfast.service is masked, and cannot start. Run: systemctl unmask holdfast" \
+      "警告：holdfast.service 已被屏蔽（masked），无法启动。请执行：systemctl unmask holdfast"
+  elif [ -e "$OWN_UNIT" ] && [ ! -L "$OWN_UNIT" ]; then
+    say "Warning: $OWN_UNIT overrides this package's unit, so changes to that unit do not apply. Move your own lines to a drop-in (systemctl edit holdfast), delete the file, and run: systemctl reenable holdfast && systemctl restart holdfast" \
+      "警告：$OWN_UNIT 覆盖了本软件包的单元文件，后者的更新不会生效。请把您自己的设置移到 drop-in 文件（systemctl edit holdfast），删除该文件，然后执行：systemctl reenable holdfast && systemctl restart holdfast"
+  fi
+  ! starts_other_binary ||
+    say "Warning: $start_file starts another binary than /usr/bin/holdfast, so the service may not run this version." \
+      "警告：$start_file 启动的不是 /usr/bin/holdfast，服务运行的可能不是这个版本。"
+  [ ! -e /usr/local/bin/holdfast ] || [ "$(readlink -f /usr/local/bin/holdfast)" = /usr/bin/holdfast ] ||
+    say "Warning: the command holdfast runs /usr/local/bin/holdfast, which is not from this package. Remove that file." \
+      "警告：holdfast 命令执行的是 /usr/local/bin/holdfast，它不属于本软件包。请删除该文件。"
+}
+
 make_user() {
   if command -v systemd-sysusers >/dev/null; then
     systemd-sysusers holdfast.conf
@@ -62,9 +100,7 @@ prepare_upgrade() {
 }
 
 # The service's data directory, if an override names it.
-moved_data() {
-  cat /etc/systemd/system/holdfast.service.d/*.conf 2>/dev/null | sed -n 's/^ExecStart=.*--data[= ]*\([^ ]*\).*/\1/p' | tail -n 1
-}
+moved_data() { own_start_line | sed -n 's/.*--data[= ]*\([^ ]*\).*/\1/p'; }
 
 # Before unpacking, because a reboot may start the new version before its other scripts have run: hold_early OLD-VERSION
 hold_early() {

@@ -35,12 +35,15 @@ refuse_second_installation
 if [ "$1" -gt 1 ]; then
   holdfast --version | cut -d' ' -f2 >/run/holdfast-package-before
   hold_early "$(cat /run/holdfast-package-before)"
+else
+  refuse_manual_installation
 fi
 getent passwd holdfast >/dev/null || create_user holdfast /var/lib/holdfast
 
 %post
 @SCRIPTS@
 adapt_to_system
+tell_overrides >&2
 if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)" "systemctl restart holdfast"; then
   # rpm goes on after a failure, and the old package restarts the service when it is removed.
   keep_running
