@@ -12,7 +12,7 @@ case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh*) zh=1 ;; esac
 t() { if [ -n "$zh" ]; then printf '%s\n' "$2"; else printf '%s\n' "$1"; fi; }
 # The terminal or pipe may be gone. In a subshell, because bash would keep the unwritten text for its next output.
 say() { (t "$@") || true; }
-plan() { t "  - $1" "  - $2"; }
+plan() { say "  - $1" "  - $2"; }
 fail() { t "install.sh: $1" "install.sh：$2" >&2; exit 1; }
 misused() { t "install.sh: $1" "install.sh：$2" >&2; t "See: sh install.sh --help" "用法见：sh install.sh --help" >&2; exit 2; }
 has() { command -v "$1" >/dev/null 2>&1; }

@@ -85,8 +85,10 @@ place_keys() {
 
 check_config() {
   [ -n "$was_running" ] || return 0
-  "$program" config check --data "$data" ||
-    fail "version $version would not start with this configuration: correct it, and try again" "版本 $version 无法使用当前配置启动：请修改后重试"
+  # Captured, so that a closed pipe is not taken for a faulty configuration.
+  if said=$("$program" config check --data "$data" 2>&1); then [ -z "$said" ] || say "$said" "$said"; return 0; fi
+  say "$said" "$said" >&2
+  fail "version $version would not start with this configuration: correct it, and try again" "版本 $version 无法使用当前配置启动：请修改后重试"
 }
 
 # --- The rollback ---------------------------------------------------------------------------------------------------------
