@@ -66,7 +66,7 @@ class Trial:
         for node in self.shape.nodes:
             until("every acknowledged write is shown", partial(self.traffic.require_stored, node))
 
-    def step(self, name: str, action: Callable[[], None], contract: Contract) -> None:
+    def step(self, name: str, action: Callable[[], None], contract: Contract, shares_evidence: bool = False) -> None:
         """Runs `action` while a client sends. Afterwards users must read the same, as far as `contract` reaches."""
         say(name)
         for node in self.shape.entries():
@@ -74,12 +74,19 @@ class Trial:
         nodes, now_ms = self.shape.nodes, int(time.time() * 1000)
         read = partial(views.read, contract=contract, team=self.team, until_ms=now_ms)
         before = [until("everything can be read", partial(read, node)) for node in self.shape.entries()]
+        if shares_evidence:
+            views.expect_files_of(before[0], before[1])
         known = len(self.traffic.model.writes)
         with self.traffic.sending(nodes, self.shape.folders.shared):
             action()
             self.shape.settle()
         self.check_model()
         for site, node in enumerate(self.shape.entries()):
+            if shares_evidence:
+                until(
+                    "the files of the evidence have arrived",
+                    partial(views.require_files, node, self.team, before[site]),
+                )
             after = until("everything can be read", partial(read, node))
             if found := views.compare(before[site], after, self.shape.old):
                 trace("\n".join(found))
@@ -108,7 +115,9 @@ class Trial:
         if isinstance(self.shape, Sites):
             self.use("partly accepted")
             self.step("roll back the second site", self.shape.roll_back_second, old.contract)
-            self.step("upgrade and accept the second site", self.shape.finish_second, old.contract)
+            self.step(
+                "upgrade and accept the second site", self.shape.finish_second, old.contract, shares_evidence=True
+            )
         if unused := unused_operations(self.use("accepted")):
             fail(f"no feature in tests/rollback/features has used {', '.join(unused)}")
         self.back_up("now", "verify", "drill")

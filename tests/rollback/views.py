@@ -23,6 +23,7 @@ ADMINISTRATIVE = """settings settings/addresses settings/cards settings/chat set
     admin/second-factor"""
 OF_MANAGED_CHANNEL = "members pins threads suspensions keyword-replies replies ai"
 SEARCHES = [SEARCH_WORD, "%E5%80%BC%E7%8F%AD"]
+FILE_USAGE = "settings/files/usage"
 # Fields that change without a write by these users.
 VOLATILE = {"pos", "history"}
 # Intended differences from a release. Since 0.2.0, admins do not see the names of others' private channels.
@@ -105,6 +106,19 @@ def read(node: Container, contract: Contract, team: Team, until_ms: int) -> View
         Reader(node, contract, user, view).read_chat()
     Reader(node, contract, team.owner, view).read_console(until_ms)
     return view
+
+
+def expect_files_of(first: View, second: View) -> None:
+    """Once both sites have accepted, they exchange their preserved evidence. The second then stores the same files as
+    the first, which has had all writes. Evidence counts only in the total, not for a user or a channel."""
+    for key in first:
+        if key[1] == FILE_USAGE:
+            second[key]["all"] = first[key]["all"]
+
+
+def require_files(node: Container, team: Team, view: View) -> None:
+    stored, expected = node.get(FILE_USAGE, team.owner.token)["all"], view[team.owner.name, FILE_USAGE]["all"]
+    require(stored == expected, f"{node} stores {stored}, not {expected}")
 
 
 def compare(before: View, after: View, release: str) -> list[str]:
