@@ -109,7 +109,12 @@ class Traffic(Load):
 
     def require_stored(self, node: Machine) -> None:
         view = oracle.read(self, node)
-        # The features create users that are not in the model.
+        # The features create users that are not in the model, and more than the oracle's one page.
+        page = node.get("users?limit=200", self.token)
+        while cursor := page.get("next_cursor"):
+            page = node.get(f"users?limit=200&cursor={cursor}", self.token)
+            for user in page["items"]:
+                view.values[Key("user", user["username"])] = "disabled" if user.get("disabled") else "enabled"
         view.values = {key: it for key, it in view.values.items() if key.kind != "user" or key in self.model.writes}
         wrong = oracle.differences(self.model, view, may_lag=False)
         require(not wrong, f"LOST WRITES on {node}: {wrong}")
