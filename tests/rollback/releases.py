@@ -47,6 +47,15 @@ def rpm_key(stick: Path) -> Iterator[dict[str, str]]:
             output("gpgconf", "--homedir", home, "--kill", "all")
 
 
+def sign_as_in_manual(rpm: Path, signing: dict[str, str]) -> None:
+    """Runs the manual's rpmsign command on a copy of an unsigned package."""
+    manuals = [(SOURCE / f"docs/UPDATES{language}.md").read_text() for language in ("", ".zh-CN")]
+    (line,) = {line for text in manuals for line in text.splitlines() if line.startswith("rpmsign ")}
+    command = line.replace("NAME", signing["RPM_KEY"]).rsplit(" ", 1)[0]
+    with tempfile.TemporaryDirectory(prefix="rollback-sign-") as folder:
+        output("sh", "-c", f'{command} "$0"', shutil.copy(rpm, folder), **signing)
+
+
 def pack(
     binary: str, commit: str | None, stick: Path, packages: Iterable[str] = ("deb",), folder: str = "", **more: str
 ) -> None:

@@ -20,7 +20,7 @@ import releases
 from systems import SYSTEMS
 
 # Each shape, and the first release that supports it.
-SHAPES = {"single": (0, 1), "deb": (0, 1), "pair": (0, 1), "cluster": (0, 2), "sites": (0, 2)}
+SHAPES = {"single": (0, 1), "deb": (0, 1), "pair": (0, 1), "cluster": (0, 2), "sites": (0, 2), "mishaps": (0, 3)}
 INSTALLATIONS = [f"{name}.{kind}" for name, system in SYSTEMS.items() for kind in system.formats]
 NAMESPACES = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
 ROOTS = Path(os.environ.get("HOLDFAST_INSTALL_ROOTS", releases.SOURCE / "target/install-roots")).resolve()
@@ -69,9 +69,9 @@ def run_shape(options: argparse.Namespace, stick: Path, shape: str, old: str) ->
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)
     environment = {**os.environ, "PYTHONPATH": str(releases.SOURCE / "tests/procedures")}
-    script, root = (
-        ("installation.py", SYSTEMS[shape.split(".")[0]].root) if options.systems else ("phases.py", "bookworm")
-    )
+    script, root = "mishaps.py" if shape == "mishaps" else "phases.py", "bookworm"
+    if options.systems:
+        script, root = "installation.py", SYSTEMS[shape.split(".")[0]].root
     with tempfile.TemporaryDirectory(prefix="rollback-") as shared, (logs / "trace.log").open("w") as trace:
         arguments = [shape, options.seed, old, options.version, options.roots / root, stick, shared, logs]
         command = [*NAMESPACES, sys.executable, str(Path(__file__).with_name(script)), *map(str, arguments)]
@@ -92,9 +92,14 @@ def pack_for_systems(options: argparse.Namespace, stick: Path) -> None:
     packages = {kind for _, kind in runs} - {"archive"}
     with releases.rpm_key(stick) as signing:
         releases.pack(options.binary, None, stick, packages, **signing)
-    for commit, binary in options.old:
-        for repacked in {bool(SYSTEMS[system].preparation) for system, _ in runs}:
-            releases.pack(binary, None if repacked else commit, stick, packages, releases.REPACKED if repacked else "")
+        for commit, binary in options.old:
+            for repacked in {bool(SYSTEMS[system].preparation) for system, _ in runs}:
+                folder = releases.REPACKED if repacked else ""
+                releases.pack(binary, None if repacked else commit, stick, packages, folder)
+                if "rpm" in packages:
+                    releases.sign_as_in_manual(
+                        stick / folder / f"holdfast-{releases.read_version(binary)}.rpm", signing
+                    )
 
 
 def main() -> int:
