@@ -10,8 +10,9 @@ umask 022 # the service has to read what is installed, whatever root's umask is
 zh=
 case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh*) zh=1 ;; esac
 t() { if [ -n "$zh" ]; then printf '%s\n' "$2"; else printf '%s\n' "$1"; fi; }
-say() { t "$@"; }
-plan() { t "  - $1" "  - $2"; }
+# The terminal or pipe may be gone. In a subshell, because bash would keep the unwritten text for its next output.
+say() { (t "$@") || true; }
+plan() { say "  - $1" "  - $2"; }
 fail() { t "install.sh: $1" "install.sh：$2" >&2; exit 1; }
 misused() { t "install.sh: $1" "install.sh：$2" >&2; t "See: sh install.sh --help" "用法见：sh install.sh --help" >&2; exit 2; }
 has() { command -v "$1" >/dev/null 2>&1; }
@@ -254,6 +255,8 @@ check_all() {
   check_machine
   check_versions
   check_mounts
+  check_access
+  [ -z "$systemd" ] || check_masks
   [ -n "$user_mode" ] || check_fapolicyd "$lib/"
   check_signature "$@"
   check_room "$lib" 150
@@ -324,14 +327,23 @@ confirm() { # confirm ENGLISH CHINESE
 # --- Changes, each with its undoing ---------------------------------------------------------------------------------------
 
 undo=
+ignore_signals() { trap '' INT QUIT TERM HUP; }
+# A dropped SSH session sends SIGHUP twice. SIGPIPE gets a handler, because the commands in pipelines would inherit ignoring it.
+exit_on_signals() {
+  trap 'ignore_signals; exit 130' INT QUIT TERM HUP
+  trap : PIPE
+}
+
+# Nothing here may depend on being able to print.
 finish() {
   code=$?
+  ignore_signals
+  set +e
   trap - EXIT
-  trap '' INT TERM HUP
   if [ "$code" != 0 ] && [ -n "$undo" ]; then
+    trap '' PIPE
     say "Undoing what was done." "正在恢复原状。" >&2
-    set +e
-    for step in $undo; do "$step" >&2; done
+    for step in $undo; do "$step" </dev/null >&2; done
     if [ -n "${stays_down:-}" ]; then say "Version $before is installed again, but does not start either: see journalctl -u holdfast." \
       "已恢复到版本 $before，但它同样无法启动，原因见 journalctl -u holdfast。" >&2
     elif [ -n "$before" ]; then say "Holdfast is as it was before: $before." "磐信已恢复到原来的版本：$before。" >&2
@@ -340,16 +352,29 @@ finish() {
   exit "$code"
 }
 
-undo_user() {
-  userdel "$server_user"
+# Lists "user" and "group" if they were there before the installation, for --purge to leave them.
+EXISTING_ACCOUNTS=/etc/holdfast/existing-accounts
+undo_account_note() { rm -f "$EXISTING_ACCOUNTS"; rmdir "${EXISTING_ACCOUNTS%/*}" 2>/dev/null; }
+note_account() { # note_account user|group
+  [ -e "$EXISTING_ACCOUNTS" ] || undo="undo_account_note $undo"
+  mkdir -p "${EXISTING_ACCOUNTS%/*}"
+  echo "$1" >>"$EXISTING_ACCOUNTS"
+}
+existed_before() { grep -qsx "$1" "$EXISTING_ACCOUNTS"; }
+
+remove_user() {
+  group_id=$(getent group "$server_user" | cut -d: -f3)
+  userdel "$server_user" || return 1
   # userdel also removes a group that was there before.
-  [ -z "$had_group" ] || getent group "$server_user" >/dev/null || groupadd --gid "$had_group" "$server_user"
+  ! existed_before group || getent group "$server_user" >/dev/null || groupadd --gid "$group_id" "$server_user"
 }
 make_user() {
   if [ -z "$user_mode" ] && ! id "$server_user" >/dev/null 2>&1; then
-    had_group=$(getent group "$server_user" | cut -d: -f3)
-    undo="undo_user $undo"
+    ! getent group "$server_user" >/dev/null || note_account group
+    undo="remove_user $undo"
     create_user "$server_user" "$base"
+  elif [ -z "$user_mode$before" ] && ! has_data && [ ! -e "$data/holdfast.toml" ]; then # not left by --uninstall
+    note_account user
   fi
   choose_as_server
 }
@@ -393,7 +418,7 @@ allow_program() {
 stop_server() { # one that has nothing to change goes on as it is
   [ "$role" = new ] && [ "$installed" = "$version" ] && [ "$data" = "$known_data" ] || changed=1
   [ -n "$was_running" ] && { [ -n "$changed" ] || [ -z "$start" ]; } || return 0
-  undo="undo_rollback undo_start $undo" # the old server reads the record when it starts
+  undo="undo_start $undo"
   sc stop holdfast.service
 }
 
@@ -425,78 +450,6 @@ switch_program() {
 
 # --- The service ----------------------------------------------------------------------------------------------------------
 
-# What docs/OPERATIONS.md says about a service made by hand. Not "ProtectSystem=full": that one is kept, as backups may go
-# to any folder under it.
-documented_lines() {
-  cat <<'TEXT'
-User=holdfast
-ExecStart=/usr/local/bin/holdfast serve --data /var/lib/holdfast/data
-StateDirectory=holdfast
-StateDirectoryMode=0700
-LimitNOFILE=65536
-TimeoutStopSec=30
-Restart=on-failure
-RestartSec=2
-AmbientCapabilities=CAP_NET_BIND_SERVICE
-NoNewPrivileges=yes
-PrivateTmp=yes
-ProtectSystem=strict
-ProtectHome=yes
-TEXT
-}
-
-# What somebody has added to the old unit goes on, in a file of its own: another place for the data, permissions for a hook.
-keep_own_settings() {
-  shipped=$lib/$installed/holdfast.service
-  [ ! -e "$lib/.same" ] || shipped=$lib/.same/holdfast.service
-  if [ -n "$by_hand" ]; then documented_lines; else cat "$shipped"; fi >"$lib/.known" 2>/dev/null || return 0
-  own=$(awk -v program="$lib/current/bin/holdfast" '
-    NR == FNR { known[$0] = 1; next }
-    /^\[/ { service = ($0 == "[Service]"); next }
-    !service || /^[ \t]*([#;]|$)/ || known[$0] { next }
-    /^ExecStart=/ { sub(/^ExecStart=[^ ]+/, "ExecStart=" program); print "ExecStart=" }
-    { print }' "$lib/.known" "$units/holdfast.service.before")
-  rm -f "$lib/.known"
-  [ -n "$own" ] || return 0
-  mkdir -p "$extra"
-  printf '# Taken over from the service that was here before.\n[Service]\n%s\n' "$own" >>"$extra/10-kept.conf"
-  say "Your own settings of the service are kept, in $extra/10-kept.conf." "您对系统服务的自定义设置已保留在 $extra/10-kept.conf。"
-}
-
-undo_units() {
-  [ -n "$before" ] || disable_and_stop holdfast.service
-  [ -n "$was_running" ] || sc stop holdfast.service
-  if [ -z "$installed$user_mode" ]; then
-    disable_and_stop holdfast-update.path
-    rm -f "$units/holdfast-update.path" "$units/holdfast-update.service" "$NO_AMBIENT"
-  fi
-  [ -n "$had_kept" ] || rm -f "$extra/10-kept.conf"
-  rmdir "$extra" 2>/dev/null
-  if [ -e "$units/holdfast.service.before" ]; then mv "$units/holdfast.service.before" "$unit"; else rm -f "$unit"; fi
-  sc daemon-reload
-  sc reset-failed holdfast.service 2>/dev/null
-}
-write_units() {
-  [ -n "$user_mode" ] || adapt_to_kernel
-  if [ -z "$changed" ] && { [ -n "$user_mode" ] || cmp -s "$unit" "$here/holdfast.service"; }; then sc daemon-reload; return 0; fi
-  changed=1
-  had_kept=
-  [ ! -e "$extra/10-kept.conf" ] || had_kept=1
-  undo="undo_units $undo"
-  mkdir -p "$units"
-  [ ! -e "$unit" ] || cp -p "$unit" "$units/holdfast.service.before"
-  if [ -n "$user_mode" ]; then user_unit >"$unit"; else
-    [ ! -e "$unit" ] || cmp -s "$unit" "$here/holdfast.service" || keep_own_settings
-    for file in holdfast.service holdfast-update.path holdfast-update.service; do
-      cp "$here/$file" "$units/$file"
-      chmod 0644 "$units/$file"
-    done
-  fi
-  write_start_line
-  if has restorecon; then restorecon -R "$units" >/dev/null 2>&1 || true; fi
-  sc daemon-reload
-}
-
 undo_start_line() {
   if [ -e "$drop_in.before" ]; then mv "$drop_in.before" "$drop_in"; else rm -f "$drop_in"; fi
 }
@@ -521,23 +474,6 @@ write_start_line() {
     printf '# Written by install.sh.\n[Service]\nExecStart=\nExecStart=%s\n' "$command"
     [ -n "$user_mode" ] || printf 'ReadWritePaths="%s"\n[Unit]\nRequiresMountsFor="%s"\n' "$data" "$data"
   } >"$drop_in"
-}
-
-user_unit() {
-  cat <<'TEXT'
-[Unit]
-Description=Holdfast team chat
-
-[Service]
-ExecStart=%h/.local/lib/holdfast/current/bin/holdfast serve --data %h/.local/share/holdfast/data
-UMask=0077
-TimeoutStopSec=30
-Restart=on-failure
-RestartSec=2
-
-[Install]
-WantedBy=default.target
-TEXT
 }
 
 undo_start() {
@@ -674,7 +610,7 @@ install_all() {
   [ -z "$dry" ] || { say "Nothing was changed (--dry-run)." "没有做任何更改（--dry-run）。"; exit 0; }
   confirm "Go on?" "继续吗？"
   trap finish EXIT
-  trap 'exit 130' INT TERM HUP
+  exit_on_signals
   program=$lib/$version/bin/holdfast
   make_user
   make_data
@@ -683,7 +619,6 @@ install_all() {
   check_config
   place_keys
   begin_copy
-  record_rollback
   hold_level
   # From here on the old server stands still; whatever fails starts it again, after all else has been undone.
   stop_server
@@ -691,17 +626,21 @@ install_all() {
   write_settings
   take_role
   switch_program
+  record_rollback
   if [ -n "$systemd" ]; then write_units; start_server; fi
+  ignore_signals
   undo=
   [ -z "$copied" ] || link_files "$data" "$data_copy" # those of the last moments
   note_data
   tidy_up
+  exit_on_signals
   tell_end
 }
 
 # What an undoing would have needed. The program of an installation by hand stays as the version before.
 tidy_up() {
-  rm -rf "$lib/.same" "$keys.before" "$units/holdfast.service.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  rm -rf "$lib/.same" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  forget_saved_units
   # The update service runs the last version that became ready.
   if [ -L "$lib/proven" ] && [ -n "$start" ]; then ln -sfn "$version" "$lib/proven"; fi
   if [ -e "$lib/.by-hand" ] && [ -n "$before" ] && [ ! -e "$lib/$before" ]; then
@@ -717,6 +656,7 @@ remove_all() {
     say "Holdfast is not installed here: nothing to remove." "本机没有安装磐信，无需卸载。"
     exit 0
   fi
+  check_writable "$lib" "${link%/*}" "${keys%/*}" "$units" ${purge:+"$data"}
   say "This will be removed: the service and the program, $lib." "将卸载系统服务和程序（$lib）。"
   if [ -n "$purge" ]; then say "ALL MESSAGES AND ACCOUNTS ARE DELETED: $data" "所有消息和账号都会被删除：$data"
   else say "The data stay: $data" "数据保留：$data"; fi
@@ -727,22 +667,25 @@ remove_all() {
     [ -n "$user_mode" ] || disable_and_stop holdfast-update.path 2>/dev/null || true
   fi
   rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
-    "$extra/30-install.conf" "$extra/zz-install.conf"
+    "$extra/30-install.conf" "$extra/zz-install.conf" "$extra"/holdfast*.replaced-*
   [ -n "$user_mode" ] || { rm -f "$NO_AMBIENT"; remove_fapolicyd_rules; }
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
   rm -f "$link" "$keys"
   rm -rf "$lib"
   if [ -n "$purge" ]; then purge_data; else note_data; fi
+  if [ -n "$purge" ] && [ -z "$user_mode" ]; then
+    [ "$server_user" != holdfast ] || existed_before user || remove_user 2>/dev/null || true
+    rm -f "$EXISTING_ACCOUNTS"
+  fi
   [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
   if [ -z "$purge" ]; then say "Holdfast is removed. The data are still in $data." "磐信已卸载。数据仍在 $data。"; return 0; fi
-  [ -n "$user_mode" ] || [ "$server_user" != holdfast ] || userdel holdfast 2>/dev/null || true
   say "Holdfast is removed, with all data." "磐信和全部数据都已删除。"
 }
 
 main() {
   read_options "$@"
-  for part in system machine data role upgrade; do
+  for part in system machine data role upgrade units; do
     require "lib/$part.sh"
     # shellcheck source=/dev/null
     . "$here/lib/$part.sh"
