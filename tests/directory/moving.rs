@@ -98,6 +98,33 @@ async fn link(server: &Server, arguments: &[&str]) -> Value {
     serde_json::from_str(&run.stdout).unwrap_or_else(|_| panic!("{run:?}"))
 }
 
+/// Links by address, and decides the doubtful cases in a file.
+async fn link_all(server: &Server) {
+    let (preview, done) = (link(server, &["--by-email", "--dry-run"]).await, link(server, &["--by-email"]).await);
+    assert_eq!(preview, done);
+    let mut doubtful = column(&done["doubtful"], "person");
+    doubtful.sort_by_key(|name| name[1..].parse::<usize>().unwrap());
+    assert_eq!(
+        doubtful,
+        Vec::from_iter((0..PEOPLE).filter(|number| is_doubtful(*number) || *number == FORMER).map(uid))
+    );
+
+    let file = NamedTempFile::new().unwrap();
+    let rows = String::from_iter(
+        (0..PEOPLE)
+            .filter(|number| is_doubtful(*number))
+            .map(|number| format!("{};{}\r\n", uid(number), handle(number))),
+    );
+    std::fs::write(&file, format!("\u{feff}人员;账号\r\n{rows}u7;（新建）\r\nu8;nobody\r\n")).unwrap();
+    let refused = link(server, &["--pairs", text(file.path())]).await;
+    assert_eq!(
+        (&refused["problems"], &refused["items"]),
+        (&json!([{"line": 8, "code": "user_not_found", "value": "nobody"}]), &json!([]))
+    );
+    std::fs::write(&file, format!("\u{feff}人员;账号\r\n{rows}u7;（新建）\r\n")).unwrap();
+    assert_eq!(link(server, &["--pairs", text(file.path())]).await["renamed"], json!([{"from": "u7", "to": "u7-2"}]));
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn everyone_reaches_their_own_history_and_the_admin_decides_only_the_doubtful_cases() {
     let (corp, portal) = (Corp::openldap(0).await, Corp::provider(BACK).await);
@@ -124,29 +151,7 @@ async fn everyone_reaches_their_own_history_and_the_admin_decides_only_the_doubt
         0
     );
 
-    let (preview, done) = (link(&server, &["--by-email", "--dry-run"]).await, link(&server, &["--by-email"]).await);
-    assert_eq!(preview, done);
-    let mut doubtful = column(&done["doubtful"], "person");
-    doubtful.sort_by_key(|name| name[1..].parse::<usize>().unwrap());
-    assert_eq!(
-        doubtful,
-        Vec::from_iter((0..PEOPLE).filter(|number| is_doubtful(*number) || *number == FORMER).map(uid))
-    );
-
-    let file = NamedTempFile::new().unwrap();
-    let rows = String::from_iter(
-        (0..PEOPLE)
-            .filter(|number| is_doubtful(*number))
-            .map(|number| format!("{};{}\r\n", uid(number), handle(number))),
-    );
-    std::fs::write(&file, format!("\u{feff}人员;账号\r\n{rows}u7;（新建）\r\nu8;nobody\r\n")).unwrap();
-    let refused = link(&server, &["--pairs", text(file.path())]).await;
-    assert_eq!(
-        (&refused["problems"], &refused["items"]),
-        (&json!([{"line": 8, "code": "user_not_found", "value": "nobody"}]), &json!([]))
-    );
-    std::fs::write(&file, format!("\u{feff}人员;账号\r\n{rows}u7;（新建）\r\n")).unwrap();
-    assert_eq!(link(&server, &["--pairs", text(file.path())]).await["renamed"], json!([{"from": "u7", "to": "u7-2"}]));
+    link_all(&server).await;
     directory.sync().await;
     assert_eq!(
         server.command(&["import", "accounts"]).run().await.stdout.lines().count(),

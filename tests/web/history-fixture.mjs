@@ -10,7 +10,7 @@ const START_MS = Date.UTC(2016, 1, 7, 4);
 
 const record = (type, fields) => JSON.stringify({ type, [type]: fields });
 
-/** The `later` export has a renamed channel, an edit and one more message. Returns the path of the zip file. */
+/** The `later` export has a renamed channel, an edit and one more message, and lacks one. Returns the path of the zip file. */
 export function writeExport(folder, { later }) {
   const channel = later ? "port" : "harbour";
   const teams = [{ name: "north", channels: [{ name: channel, roles: "channel_user channel_admin" }] }];
@@ -29,7 +29,7 @@ export function writeExport(folder, { later }) {
       replies: [{ user: "olivia", message: "收到，thank you", create_at: START_MS + 60_000 }],
     }),
     post(1, "mei joined the channel", { type: "system_join_channel" }),
-    ...Array.from({ length: 100 }, (_, at) => post(2 + at, `Daily note ${at}`)),
+    ...Array.from({ length: 100 }, (_, at) => post(2 + at, `Daily note ${at}`)).slice(0, later ? 99 : 100),
     later ? post(200, "We move on Friday", { edit_at: START_MS + 201 * DAY_MS }) : post(200, "We move on Monday"),
     ...(later ? [post(202, "The last day in the old chat")] : []),
     record("direct_post", { channel_members: ["olivia", "lin"], user: "lin", create_at: START_MS, message: "Between us" }),

@@ -156,10 +156,15 @@ step("an open conversation is read-only, shows a later run, and opens at the fin
   await screen(chat, "history-importing");
   await choose(writeExport(`${folder}/later`, { later: true }));
   await decide("port", t.renamed.confirmed);
+  await sees(t.rule.missing_in_export);
+  await admin.getByLabel(t.options.complete).check();
+  await sees(t.rule.removed_as_missing);
+  await look(admin, "complete");
   await confirm(t.run.start);
   await sees(t.outcome.import);
   await message("The last day in the old chat").waitFor();
   await message("We move on Friday").waitFor();
+  assert.equal(await message("Daily note 99").count(), 0);
   await confirm(t.finish.action);
   await sees(t.outcome.finish);
   await chat.locator(".ch-composer textarea").waitFor();
@@ -203,6 +208,19 @@ step("they find a message of 2016, and open its thread and its file", async () =
   await screen(chat, "history-found");
 });
 
+step("they find an archived channel, and read it", async () => {
+  const { channel } = await api("POST", "/channels", { kind: "public", name: "launch-2019" });
+  await api("POST", `/channels/${channel.id}/messages`, { client_id: randomUUID(), body: "The plan of the launch" });
+  await call(people.olivia.token, "PATCH", `/channels/${channel.id}`, { archived: true }, { "if-match": `"${channel.version}"` });
+  await chat.goto(`${base}/?dialog=browse`);
+  await chat.getByLabel(en.browse.archived).check();
+  await sees("launch-2019", chat.getByRole("dialog"));
+  await look(chat, "archived");
+  await chat.getByRole("dialog").getByRole("button", { name: en.browse.join }).click();
+  await message("The plan of the launch").waitFor();
+  await sees(en.chat.archived, chat);
+});
+
 step("they export their own messages", async () => {
   await chat.setViewportSize(PHONE);
   await chat.goto(`${base}/?dialog=preferences`);
@@ -215,7 +233,7 @@ step("they export their own messages", async () => {
 step("exporting everything takes a second admin's approval, and is audited", async () => {
   await admin.getByRole("tab", { name: t.tab.export }).click();
   await button(en.exports.start.public).click();
-  await checkExport(admin, "public", 104);
+  await checkExport(admin, "public", 105);
   await admin.getByLabel(en.compliance.approval.reason).fill("Annual audit 年度审计");
   await button(t.export.request).click();
   await sees(t.export.pending);
@@ -226,7 +244,7 @@ step("exporting everything takes a second admin's approval, and is audited", asy
   await confirm(zh.compliance.approval.approve, phone);
   await button(en.exports.start.everything).click();
   const key = await admin.getByRole("region", { name: t.export.key }).locator("code").innerText();
-  await checkExport(admin, "everything", 106, ["--key", key]);
+  await checkExport(admin, "everything", 107, ["--key", key]);
   await admin.getByRole("cell", { name: en.compliance.approval.state.used }).waitFor();
   await look(admin, "export");
   await admin.goto(`${base}/admin/audit`);

@@ -128,6 +128,11 @@ async function anew(place = "/") {
   await phone.goto(`${URL_BASE}${place}`);
 }
 
+async function setLocale(token, locale) {
+  const { version } = (await ask(token, "GET", "/me")).user;
+  await call(token, "PATCH", "/me", { locale }, { "if-match": `"${version}"` });
+}
+
 async function confirm(name) {
   await button(dialog(desk), name).click();
   await dialog(desk).waitFor({ state: "detached" });
@@ -207,10 +212,36 @@ step("the owner tests a directory, chooses its groups and saves it", async () =>
 
 step("an account of the same name is linked after a preview", async () => {
   await button(desk, words.link.open).click();
+  await says(dialog(desk).getByRole("row", { name: /李娜/ }), words.link.doubt.username_only);
+  await look(desk, "link-doubt");
+  await field(desk, words.link.way).selectOption("name");
+  await button(desk, fill(words.link.all_one, { count: 1 })).waitFor();
   await says(dialog(desk).getByRole("row", { name: /李娜/ }), "Li Na");
   await look(desk, "link");
-  await button(desk, fill(words.link.all_one, { count: 1 })).click();
-  await confirm(en.console.done);
+  await button(desk, en.common.cancel).click();
+});
+
+step("a file of pairs links nothing until its bad row is corrected, on a phone in Chinese", async () => {
+  const token = await tokenOf(desk);
+  const page = await open(PHONE, "/admin/directories");
+  await page.evaluate((value) => localStorage.setItem("holdfast.token", value), token);
+  await setLocale(token, "zh-CN");
+  await page.goto(`${URL_BASE}/admin/directories`);
+  const { link } = zh.directories;
+  await button(page, link.open).click();
+  await says(page, link.doubt.username_only);
+  await look(page, "link-phone");
+  await field(page, link.way).selectOption("file");
+  const choose = (rows) => page.locator("input[type=file]").setInputFiles({ name: "对照表.csv", mimeType: "text/csv", buffer: Buffer.from(`人员,账号\r\n${rows}`) });
+  await choose("li.na,li.na\r\nzhang.wei,nobody\r\n");
+  await says(page.getByRole("alert"), link.problem.user_not_found);
+  await look(page, "link-problem");
+  await choose("li.na,li.na\r\n");
+  await button(page, fill(link.all_other, { count: 1 })).click();
+  await says(page, fill(link.done_other, { count: 1 }));
+  await page.context().close();
+  await setLocale(token, "en");
+  await desk.reload();
 });
 
 step("whoever is refused reads why", async () => {
@@ -307,7 +338,12 @@ step("an OpenID provider leads back to the page first wanted, once the account i
   for (const [key, text] of Object.entries(typed)) await field(desk, words.oidc[key] ?? words.field[key]).fill(text);
   await button(desk, words.test.run).click();
   await says(desk, words.oidc.answers);
+  await field(desk, words.source.title).selectOption({ label: "Corp" });
+  await field(desk, words.source.claim).waitFor();
   await screen(desk, "sign-in-provider-form");
+  await field(desk, words.source.title).selectOption("");
+  await button(desk, words.test.run).click();
+  await says(desk, words.oidc.answers);
   await button(desk, en.common.save).click();
   await card(desk, name).waitFor();
 
@@ -327,6 +363,17 @@ step("an OpenID provider leads back to the page first wanted, once the account i
   await phone.getByRole("tab", { name: zh.prefs.security }).click();
   await says(phone, fill(zh.factor.by_provider, { name }));
   assert.equal((await ask(await tokenOf(phone), "GET", "/me")).user.id, people.xiaoyu.user.id);
+});
+
+step("a wrong link is undone, and signs the phone out", async () => {
+  await goTo(en.console.page.people);
+  await desk.getByRole("main").getByText("xiaoyu", { exact: true }).click();
+  await button(desk, en.staff.way.undo).click();
+  await says(dialog(desk), en.staff.way.undo_hint);
+  await look(desk, "undo");
+  await confirm(en.staff.way.undo);
+  await field(phone, zh.login.username).waitFor();
+  await goTo(en.console.page.directories);
 });
 
 step("a directory that is away says so, and its removal names its accounts", async () => {

@@ -17,8 +17,11 @@ async fn chat(people: [&Person; 2], random: &mut Random) {
         let (person, all) = (people[pick(2)], people[0].history(&channel).await);
         let root = &all[pick(all.len())];
         let is_reply = pick(3) == 0 && root["body"] != "" && root["copy_of"].is_null();
-        let stream =
-            if is_reply { person.thread(&channel, root["seq"].as_u64().unwrap()).await } else { channel.clone() };
+        let stream = match root["thread"]["id"].as_str() {
+            _ if !is_reply => channel.clone(),
+            Some(thread) => thread.to_owned(),
+            None => person.thread(&channel, root["seq"].as_u64().unwrap()).await,
+        };
         let mut earlier = person.history(&stream).await;
         earlier.retain(|message| message["body"] != "");
         let other = earlier.get(pick(earlier.len().max(1))).unwrap_or(&Value::Null);
