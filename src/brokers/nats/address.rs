@@ -7,7 +7,6 @@ use async_nats::ServerAddr;
 use holdfast_base::dial;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader};
-use tokio::net::TcpStream;
 
 /// Bytes of the server's `INFO` line that are read. It lists the addresses of a cluster.
 const INFO_BYTES_MAX: u64 = 64 << 10;
@@ -31,7 +30,7 @@ pub(super) async fn choose(url: &str) -> Option<Endpoint> {
 /// Reads the `INFO` line, which also precedes TLS. A load balancer without a server accepts the connection too.
 async fn greet(address: SocketAddr) -> io::Result<(SocketAddr, bool)> {
     let mut line = String::new();
-    BufReader::new(TcpStream::connect(address).await?.take(INFO_BYTES_MAX)).read_line(&mut line).await?;
+    BufReader::new(dial::connect(address).await?.take(INFO_BYTES_MAX)).read_line(&mut line).await?;
     let info: Value = serde_json::from_str(line.strip_prefix("INFO").ok_or(io::ErrorKind::InvalidData)?)?;
     Ok((address, info["tls_required"] == true))
 }
