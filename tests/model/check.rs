@@ -203,7 +203,9 @@ impl Check {
                 self.excepted.fetch_add(1, Ordering::Relaxed);
                 true
             }
-            Verdict::Stuck => {
+            // The same limit as for a deaf one: it had asked at once, because of a goodbye.
+            Verdict::WentAlone if self.config.goodbyes => true,
+            Verdict::Stuck | Verdict::WentAlone => {
                 println!("{missing:?} is missed in {world:?}");
                 false
             }

@@ -60,6 +60,8 @@ pub(crate) enum Verdict {
     Acknowledges,
     /// The record says Solo and does not name the one that is left as the newest active, and that one says so.
     WaitsForTheMissing,
+    /// The witness granted Solo to a node whose disk had begun to hang.
+    WentAlone,
     Stuck,
 }
 
@@ -122,6 +124,7 @@ pub(crate) fn heals(world: &World, missing: Missing) -> Verdict {
     match (run.acknowledged, names_the_dead && (run.waits || run.hanging.is_some())) {
         (true, _) => Verdict::Acknowledges,
         (false, true) => Verdict::WaitsForTheMissing,
+        (false, false) if run.hanging.is_some() && run.witnesses.values().any(by_witness) => Verdict::WentAlone,
         (false, false) => Verdict::Stuck,
     }
 }
