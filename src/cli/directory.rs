@@ -123,7 +123,7 @@ pub(crate) fn run(global: &Global, args: &DirectoryArgs, output: &Output) -> Res
             (
                 json!({}),
                 format!(
-                    "The link of {account} is undone. If that was the directory's username, the account now has a number after it."
+                    "The link of {account} is undone. If that was the directory's username, the account now has its former one, or a number after it."
                 ),
             )
         }

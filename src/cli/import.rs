@@ -71,7 +71,7 @@ pub struct ImportArgs {
     /// Declare the export complete: delete the imported messages and files that it lacks
     #[arg(long)]
     complete: bool,
-    /// Keep the public channels of a closed team or workspace public; repeatable
+    /// Keep the public channels of a closed team or workspace public; repeat it for each, also those of earlier runs
     #[arg(long, value_name = "TEAM")]
     public_team: Vec<String>,
     /// Do not ask for confirmation. This confirms no match

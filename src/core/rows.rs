@@ -16,7 +16,7 @@ pub use crate::chat::buttons::row::{Press, PressInput, PressResult, PressState, 
 pub use crate::chat::cards::row::{CARD_FIELDS_OWN_AFTER, Card, CardField, CardRules, CardText, NamedField, Status};
 pub use crate::chat::checklist::row::RestoreChecklist;
 pub use crate::chat::directories::row::{
-    AccountSource, Directory, DirectoryKind, DirectorySettings, GroupRule, Link, Told,
+    AccountSource, Directory, DirectoryKind, DirectorySettings, FormerNames, GroupRule, Link, Told,
 };
 pub use crate::chat::extras::row::CalledDepartment;
 pub use crate::chat::extras::row::{Called, Calls, ChatRules, Confirmed, Earlier, Everybody, Extras, Forwarded, Place};

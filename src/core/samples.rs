@@ -437,7 +437,15 @@ fn samples_of_signing_in() -> Vec<Sample> {
         mail: "li@corp".into(),
         ..rows::Told::default()
     };
-    let link = rows::Link { directory: 12, person: "7".into(), version: 2, told, shut_out: true, joined: vec![8] };
+    let link = rows::Link {
+        directory: 12,
+        person: "7".into(),
+        version: 2,
+        told,
+        shut_out: true,
+        joined: vec![8],
+        former: None,
+    };
     let factor = rows::Factor {
         secret: secret(),
         step: 300,

@@ -87,11 +87,9 @@ impl Addresses {
         {
             let (id, address) = (key.rank() as u64, address_hash(&row.mail_address));
             if address != 0 && !all.of(id).contains(&address) {
-                all.add(
-                    id,
-                    address,
-                    view.row::<User>(Key::User(UserId(id)))?.is_some_and(|user| user.must_change_password),
-                );
+                // Beside another address, it may be that of an earlier export.
+                let is_unused = view.row::<User>(Key::User(UserId(id)))?.is_some_and(|user| user.must_change_password);
+                all.add(id, address, is_unused && all.of(id).is_empty());
             }
         }
         Ok(all)

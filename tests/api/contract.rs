@@ -197,7 +197,10 @@ async fn bodies_that_make_no_sense_are_refused_everywhere() {
             // Whole files fit in there: `people.rs` asks how large they may be.
             if status == 413
                 && (route.path.starts_with("/admin/people/import")
-                    || matches!(route.path, "/admin/sites/import" | "/admin/import/job"))
+                    || matches!(
+                        route.path,
+                        "/admin/sites/import" | "/admin/import/job" | "/admin/directories/{directory_id}/links"
+                    ))
             {
                 continue;
             }

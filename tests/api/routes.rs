@@ -471,6 +471,7 @@ fn signing_in() -> Vec<Route> {
     let directory = json!({"settings": settings, "secret": "", "directory_id": "1"});
     let came = json!({
         "provider_id": "1", "code": "c", "verifier": "v", "nonce": "n", "redirect_uri": back, "iss": "i", "device": "d",
+        "second_factor": null,
     });
     vec![
         with_body("POST", "/login/oidc/start", Anyone, json!({"provider_id": "1", "redirect_uri": back})),
@@ -492,7 +493,12 @@ fn signing_in() -> Vec<Route> {
         route("DELETE", "/admin/directories/{directory_id}", Admin),
         route("GET", "/admin/directories/{directory_id}/accounts", Auditor),
         with_body("POST", "/admin/directories/{directory_id}/sync", Admin, json!({"confirm": 6})),
-        with_body("POST", "/admin/directories/{directory_id}/links", Admin, json!({"pairs": [], "dry_run": true})),
+        with_body(
+            "POST",
+            "/admin/directories/{directory_id}/links",
+            Admin,
+            json!({"pairs": [], "dry_run": true, "by_email": false, "file": null}),
+        ),
     ]
 }
 

@@ -149,12 +149,12 @@ async fn channels_that_one_could_join_are_searched_on_request() {
         assert_eq!(named["not_understood"][0]["code"], "unknown_channel");
     }
 
-    // Nobody can join an archived channel, nor one that they are suspended from.
+    // An archived channel can be joined, but not one that a user is suspended from.
     owner.api.patch(&format!("/channels/{news}"), 1, json!({"archived": true})).await.expect(200);
     anna.api.put(&format!("/channels/{open}/members/{}", anna.id), json!({})).await.expect(200);
     let suspension = format!("/channels/{open}/suspensions/{}", anna.id);
     owner.api.put(&suspension, json!({"seconds": 3600})).await.expect(204);
-    assert_eq!(everywhere(&anna, "tea").await, only_own);
+    assert_eq!(everywhere(&anna, "tea").await, json!([["tea news", false], ["tea own", true]]));
     owner.api.delete(&suspension).await.expect(204);
     assert_eq!(everywhere(&anna, "tea in:采购部").await, in_open);
 
@@ -162,7 +162,7 @@ async fn channels_that_one_could_join_are_searched_on_request() {
     server.restart().await;
     let anna = Person { api: server.api().with_token(anna.token()), ..anna.clone() };
     finds(&anna, "tea", &["tea own"]).await;
-    assert_eq!(everywhere(&anna, "tea").await, json!([["tea reply", false], ["tea open", false], ["tea own", true]]));
+    assert_eq!(everywhere(&anna, "tea").await, all);
     server.stop().await;
 }
 

@@ -116,8 +116,12 @@ async fn a_wrong_link_is_taken_back_with_all_that_it_gave() {
     run(&["link", "Corp", "--person", "zhang.wei", "--account", "nana"]).await;
     let wrong = enter(&owner.api, "zhang.wei").await;
     Phone::enrol(&wrong).await;
+    let webhooks = format!("/channels/{}/webhooks", wrong.channel("private", &[]).await);
+    wrong.api.post(&webhooks, json!({"name": "Build"})).await.expect(201);
     run(&["unlink", "zhang.wei", "--undo"]).await;
     assert!(!is_in(&wrong).await);
+    let account = owner.api.get(&format!("/users/{}", wrong.id)).await.expect(200);
+    assert_eq!([&account["username"], &account["display_name"]], ["nana"; 2]);
     assert_ne!(enter(&owner.api, "zhang.wei").await.id, wrong.id);
 
     corp.set("uid=li.na,ou=people", "mail", "na.li@corp.test");
@@ -125,9 +129,47 @@ async fn a_wrong_link_is_taken_back_with_all_that_it_gave() {
     let right = enter(&owner.api, "li.na").await;
     assert_eq!((note(&right).await, me(&right).await["role"].take()), (vec!["nana".to_owned()], json!("member")));
     right.api.get(&format!("/channels/{ops}/messages")).await.expect(404);
+    assert_eq!(right.api.get(&webhooks).await.expect(200)["items"][0]["ended"], true);
 
     let list = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&list, "username,email\nwzhang,wei@home.test\n").unwrap();
     let refused = server.command(&["user", "import", crate::support::sites::text(list.path()), "--json"]).run().await;
     assert!(refused.expect(1).stdout.contains("email_taken"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn an_address_that_changed_hands_opens_no_account() {
+    let portal = Corp::provider(BACK).await;
+    let (server, owner, provider) = portal.chat(json!({})).await;
+    let with = |address: &str| {
+        let export = Mattermost::new().user("wei", &["hall"], json!({"email": address}));
+        export.direct(&["wei", "wei"], post("wei", 1, "note", json!({})))
+    };
+    server.import(&with("wei@corp.test"), &[]).await;
+    let link = async |body: Value| owner.api.post(&provider.path("/links"), body).await.expect(200);
+    let file = data_encoding::BASE64.encode(b"person,account\nwei@corp.test,wei\n");
+    assert_eq!(column(&link(json!({"file": file})).await["problems"], "code"), ["address_as_subject"]);
+    link(json!({"by_email": true})).await;
+    server.import(&with("wei.zhang@corp.test"), &["--match", "wei=wei"]).await;
+    assert_eq!(column(&link(json!({"by_email": true})).await["items"], "account_email"), ["wei.zhang@corp.test"]);
+    let answer = finish(&owner.api, visit(&portal, &provider, "liu/1/wei@corp.test").await).await.expect(200);
+    assert!(!Person::from_answer(&owner.api, &answer).conversations().await.contains_key(""));
+}
+
+#[tokio::test]
+async fn an_address_that_a_leaver_also_has_needs_a_decision() {
+    let (corp, portal) = (Corp::openldap(0).await, Corp::provider(BACK).await);
+    let (server, owner, directory) = corp.chat(json!({"disabled_filter": "(employeeType=left)"})).await;
+    server.import(&export(), &[]).await;
+    for uid in ["li.na", "zhang.wei"] {
+        corp.set(&format!("uid={uid},ou=people"), "mail", "na.li@corp.test");
+    }
+    corp.set("uid=li.na,ou=people", "employeeType", "left");
+    let done = owner.api.post(&directory.path("/links"), json!({"by_email": true})).await.expect(200);
+    assert_eq!((&done["items"], column(&done["doubtful"], "doubt")), (&json!([]), vec!["shared_email".to_owned()]));
+    let accounts = json!({"directory_id": directory.id, "claim": "email", "attribute": "mail"});
+    let provider = Directory::add(&owner.api, portal.body(json!({"name": "Portal", "accounts": accounts}))).await;
+    finish(&owner.api, visit(&portal, &provider, "li.na/1/na.li@corp.test").await)
+        .await
+        .refused(403, "provider_refused");
 }

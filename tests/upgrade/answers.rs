@@ -120,6 +120,13 @@ fn only_adds(old: &Value, new: &Value) -> bool {
     found.is_empty()
 }
 
+fn is_archive_opened(entry: &serde_json::Map<String, Value>, old: &Value, new: &Value) -> bool {
+    let mut opened = old.clone();
+    opened["join"] = true.into();
+    entry.get("channel").is_some_and(|channel| channel["archived"] == true && channel["kind"] != "private")
+        && only_adds(&opened, new)
+}
+
 fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
@@ -128,6 +135,8 @@ fn differences((old, new): (&Value, &Value), at: &str, found: &mut Vec<String>) 
                     None => found.push(format!("{at}.{key} is gone")),
                     // It belongs to `pos`, and each start begins another.
                     Some(_) if key == "history" && at.ends_with(" /channels") => {}
+                    // Since 0.4, an archived public channel can be joined.
+                    Some(now) if key == "may" && is_archive_opened(old, value, now) => {}
                     // Corrected in 0.2: the audit log showed these of a private channel to non-members.
                     Some(now)
                         if now == ""

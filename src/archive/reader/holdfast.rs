@@ -1,5 +1,6 @@
 //! Reads Holdfast's own format. An archive without a signature is accepted, so that other tools can write one.
 
+use std::collections::HashSet;
 use std::io::Read;
 
 use serde::Deserialize;
@@ -12,7 +13,7 @@ use super::ordering::{Placement, Queue};
 use super::records::{self, Layout, Location};
 use crate::container::paths;
 use crate::limits::{ARCHIVE_MESSAGE_BYTES_MAX, ARCHIVE_PATHS_BYTES_MAX};
-use crate::model::{Channel, File, Message, Person};
+use crate::model::{Channel, ChannelKind, File, Message, Person};
 use crate::native::{CHANNELS, FORMAT, MANIFEST, PEOPLE, SIGNATURE, VERSION};
 use crate::{ArchiveError, Container};
 
@@ -25,6 +26,8 @@ struct Header {
     format: String,
     version: u64,
     source: String,
+    server_version: String,
+    scope: String,
     parts: std::collections::BTreeMap<String, serde::de::IgnoredAny>,
 }
 
@@ -35,7 +38,7 @@ pub(super) fn is_export(container: &Container) -> bool {
 /// Returns the organisation's ID.
 pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<String, ArchiveError> {
     let container = collector.container;
-    let source = read_source(container)?;
+    let header = read_header(container)?;
     if container.size(SIGNATURE).is_none() {
         collector.ledger.lose("unsigned_export", MANIFEST);
     }
@@ -62,6 +65,7 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<S
         }
         Ok(())
     })?;
+    close_former_copies(collector, &header);
     for file in container.names_with_prefix(MESSAGES) {
         let Some(id) = file[MESSAGES.len()..].strip_suffix(".jsonl") else { continue };
         let channel = collector.channel_index.get(id).copied();
@@ -76,7 +80,26 @@ pub(super) fn read(collector: &mut Collector<'_>, queue: &mut Queue) -> Result<S
             Ok(())
         })?;
     }
-    Ok(source)
+    Ok(header.source)
+}
+
+/// Version 0.3 closed the public copy of a channel that had become private only by archiving it and removing its members.
+/// An export without private channels cannot show which archives are such copies.
+fn close_former_copies(collector: &mut Collector<'_>, header: &Header) {
+    if !header.server_version.starts_with("0.3.") {
+        return;
+    }
+    let private = || collector.channels.iter().filter(|one| one.kind == ChannelKind::Private);
+    let names: HashSet<_> = private().map(|one| one.name.to_lowercase()).collect();
+    let origins: HashSet<_> = private().map(|one| one.created_ms).collect();
+    for channel in &mut collector.channels {
+        let is_emptied = channel.archived && channel.members.as_ref().is_none_or(Vec::is_empty);
+        let has_twin = names.contains(&channel.name.to_lowercase()) || origins.contains(&channel.created_ms);
+        if channel.kind == ChannelKind::Public && is_emptied && (has_twin || header.scope != "everything") {
+            channel.settings.only_managers_add = true;
+            collector.ledger.lose("archive_closed", &channel.name);
+        }
+    }
 }
 
 /// Parses a record, and counts its unknown fields.
@@ -91,7 +114,7 @@ fn parse<T: DeserializeOwned>(collector: &mut Collector<'_>, kind: &'static str,
     parsed.ok().filter(|_| json.end().is_ok())
 }
 
-fn read_source(container: &Container) -> Result<String, ArchiveError> {
+fn read_header(container: &Container) -> Result<Header, ArchiveError> {
     let manifest = records::open_text(container, MANIFEST)?.take(ARCHIVE_PATHS_BYTES_MAX as u64);
     let header: Header = serde_json::from_reader(manifest).map_err(|error| match error {
         error if error.is_io() => std::io::Error::from(error).into(),
@@ -99,9 +122,9 @@ fn read_source(container: &Container) -> Result<String, ArchiveError> {
         error => ArchiveError::damaged(MANIFEST, error),
     })?;
     match (header.format.as_str(), header.version) {
-        (FORMAT, 1..=VERSION) => match header.parts.into_keys().find(|part| container.size(part).is_none()) {
-            Some(part) => Err(ArchiveError::Missing(part)),
-            None => Ok(header.source),
+        (FORMAT, 1..=VERSION) => match header.parts.keys().find(|part| container.size(part).is_none()) {
+            Some(part) => Err(ArchiveError::Missing(part.clone())),
+            None => Ok(header),
         },
         (FORMAT, version) => Err(ArchiveError::Unsupported(format!(
             "{MANIFEST} has format version {version}, but this server reads version {VERSION}; update the server"

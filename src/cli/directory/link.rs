@@ -49,6 +49,7 @@ const PROBLEMS: &[(&str, &str)] = &[
     ("too_many_pairs", "it has too many pairs; split it before this line"),
     ("cell_missing", "the person or the account is missing"),
     ("person_not_found", "no directory user who may sign in has this name or address, or several do"),
+    ("address_as_subject", "at a provider, `person` is the subject; put email addresses in a column `email`"),
     ("person_twice", "this person is in an earlier row too"),
     ("person_linked", "this person already has another account; unlink that first"),
     ("user_not_found", "there is no such account"),

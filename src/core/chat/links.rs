@@ -17,7 +17,7 @@ use crate::event::Event;
 use crate::ids::{ChannelId, SessionId, UserId};
 use crate::keys::{Key, name_hash};
 use crate::refusal::RefusalCode;
-use crate::rows::{self, Directory, Link, MemberRole, Role, Told};
+use crate::rows::{self, Directory, FormerNames, Link, MemberRole, Role, Told};
 use crate::view::{Direction, View, ViewError, ViewExt as _};
 
 pub(crate) fn key_of(directory: u64, person: &[u8]) -> Key {
@@ -117,7 +117,8 @@ pub(crate) fn take_in(ctx: &mut Context<'_>, made: &rows::User, command: &EnterB
     cards::follow_directory(ctx, id, &Told::default(), &told)?;
     let joined = follow_channels(ctx, id, (&Link::default(), &told))?;
     ctx.changes.put(key_of(directory, &person), rows::Reference { id: made.id })?;
-    ctx.changes.put(Key::Link(id), Link { directory, person, version: 1, told, shut_out: false, joined })?;
+    ctx.changes
+        .put(Key::Link(id), Link { directory, person, version: 1, told, shut_out: false, joined, former: None })?;
     let after = Some(audit::user(made));
     ctx.audit(Act { action: "directory.enter", kind: "user", target: made.id, before: None, after });
     Ok(Reply::User(pictures::user(&ctx.changes, made)?))
@@ -222,6 +223,18 @@ pub(crate) fn forget(ctx: &mut Context<'_>, user: UserId) -> Ruled<Option<Arc<Li
     Ok(link)
 }
 
+/// Ends the reservations for an address, at every provider.
+pub(crate) fn end_reservations(ctx: &mut Context<'_>, providers: &[u64], address_hash: u64) -> Ruled<()> {
+    for provider in providers {
+        if let Some(id) = account(&ctx.changes, *provider, &reservation(address_hash))? {
+            forget(ctx, id)?;
+            let row = rows::User { must_change_password: true, ..(*user(ctx, id)?).clone() };
+            store(ctx, row)?;
+        }
+    }
+    Ok(())
+}
+
 /// Gives accounts to people of a directory, or takes them back. Their passwords are gone.
 pub(crate) fn link(ctx: &mut Context<'_>, command: &LinkAccounts) -> Ruled<Reply> {
     let is_first_sign_in = command.purpose() == LinkPurpose::FirstSignIn;
@@ -259,7 +272,10 @@ pub(crate) fn link(ctx: &mut Context<'_>, command: &LinkAccounts) -> Ruled<Reply
         }
         let told = Told { role: Role::Member.into(), ..Told::default() };
         let before = before.map_or(Link { told, ..Link::default() }, Arc::unwrap_or_clone);
-        let link = Link { directory, person: person.clone(), version: before.version + 1, ..before };
+        let (username, display_name) = (row.username.clone(), row.display_name.clone());
+        let former = FormerNames { username, display_name, until_ms: ctx.now_ms };
+        let former = crate::machine::has_fifth_rules(&ctx.changes)?.then_some(former);
+        let link = Link { directory, person: person.clone(), version: before.version + 1, former, ..before };
         ctx.changes.put(key_of(directory, person), rows::Reference { id: *id })?;
         ctx.changes.put(Key::Link(UserId(*id)), link)?;
         store(ctx, rows::User { password_hash: String::new(), must_change_password: false, ..(*row).clone() })?;
@@ -302,7 +318,11 @@ fn undo(ctx: &mut Context<'_>, row: &rows::User, link: &Link) -> Ruled<()> {
         ctx.changes
             .put(Key::NoticeWishes(id), rows::NoticeWishes { mail_address: String::new(), ..(*wishes).clone() })?;
     }
-    let mut new = rows::User { disabled: row.disabled && !link.shut_out, ..row.clone() };
+    let mut new = rows::User { disabled: row.disabled && !link.shut_out, must_change_password: true, ..row.clone() };
+    if let Some(former) = &link.former {
+        new.display_name.clone_from(&former.display_name);
+    }
+    super::webhooks::end_since(ctx, id, link.former.as_ref().map_or(0, |former| former.until_ms))?;
     if row.role() == link.told.role() {
         new.set_role(row.role().min(Role::Member));
     }

@@ -210,6 +210,9 @@ impl Planner<'_> {
                 };
             let account = this.names.find(this.node.projection(), &pair.account)?;
             let problem = match (person, account) {
+                _ if directory.is_provider() && pair.line > 0 && !pair.is_email && typed.contains('@') => {
+                    Some(("address_as_subject", &pair.person))
+                }
                 (None, _) => Some(("person_not_found", &pair.person)),
                 (Some(person), _) if !seen_people.insert(person.id.clone()) => Some(("person_twice", &pair.person)),
                 (Some(person), _) if pair.account.is_empty() => {

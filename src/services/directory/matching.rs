@@ -1,6 +1,6 @@
 //! Applies the rule of [`crate::identity`] to the people of one directory.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use holdfast_core::chat::{apps, directories, links, notices};
@@ -20,6 +20,8 @@ pub(super) struct Matcher<'a> {
     pub(super) addresses: Addresses,
     /// How many enabled people have each address.
     pub(super) bearers: HashMap<u64, usize>,
+    /// The addresses of disabled people. A leaver's may have passed to a successor.
+    former: HashSet<u64>,
     /// The providers that now take their accounts from this directory. Their own accounts can move to it.
     providers: Vec<u64>,
 }
@@ -31,11 +33,13 @@ impl<'a> Matcher<'a> {
         for person in people.iter().filter(|person| !person.disabled && !person.mail.is_empty()) {
             *bearers.entry(address_hash(&person.mail)).or_default() += 1;
         }
+        let leavers = people.iter().filter(|person| person.disabled && !person.mail.is_empty());
+        let former = leavers.map(|person| address_hash(&person.mail)).collect();
         let mut providers = directories::all(view)?;
         providers
             .retain(|one| one.settings.accounts.as_ref().is_some_and(|source| source.directory_id == directory.id));
         let providers = providers.iter().map(|one| one.id).collect();
-        Ok(Self { this, view, directory, addresses: Addresses::read(view)?, bearers, providers })
+        Ok(Self { this, view, directory, addresses: Addresses::read(view)?, bearers, former, providers })
     }
 
     /// Whether an account is a person's, and no app's.
@@ -63,10 +67,13 @@ impl<'a> Matcher<'a> {
         let found =
             self.addresses.find(self.view, (address, self.namesake(person)?), &|user| self.is_available(user))?;
         Ok(found.map(|found| {
-            let is_anothers = |known: &u64| *known != address && self.bearers.contains_key(known);
+            let is_anothers =
+                |known: &u64| *known != address && (self.bearers.contains_key(known) || self.former.contains(known));
+            let is_shared = !found.by_name && self.bearers.get(&address).is_some_and(|count| *count > 1)
+                || !person.disabled && self.former.contains(&address);
             let doubt = if !found.by_email && self.addresses.of(found.account.id).iter().any(is_anothers) {
                 Some(Doubt::DifferentEmail)
-            } else if !found.by_name && self.bearers.get(&address).is_some_and(|count| *count > 1) {
+            } else if is_shared {
                 Some(Doubt::SharedEmail)
             } else {
                 (found.account.role() >= Role::Admin).then_some(Doubt::Privileged)

@@ -34,7 +34,7 @@ pub struct PairProblem {
     /// The line; 0: the whole file.
     pub line: u32,
     /// A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `cell_missing`,
-    /// `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
+    /// `address_as_subject`, `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
     pub code: &'static str,
     /// What stands there.
     pub value: String,
@@ -88,8 +88,8 @@ pub fn read(bytes: &[u8]) -> (Vec<Pair>, Vec<PairProblem>) {
     for row in
         table.rows[header + 1..].iter().filter(|row| !table.layout.hides_row(row.line) && columns(row) != Some(found))
     {
-        let [person, account] =
-            [person_at, account_at].map(|at| holdfast_base::input::half_width(row.cell(at)).trim().to_owned());
+        let [person, account] = [person_at, account_at]
+            .map(|at| holdfast_base::input::half_width(row.cell(at)).trim().trim_start_matches('@').to_owned());
         match (person.is_empty(), account.is_empty()) {
             (true, true) => {}
             (false, false) => {

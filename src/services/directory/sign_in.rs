@@ -139,7 +139,7 @@ impl Directories {
         Ok(found.pop().map(|entry| Found { directory, visit, wire, entry, is_one_of_several }))
     }
 
-    /// The account of the one enabled person who has one of these values. A provider has vouched for them.
+    /// The account of the one person who has one of these values. A provider has vouched for them.
     pub(super) async fn account_by_value(&self, source: &AccountSource, values: &[&str]) -> Result<UserId, ApiError> {
         let directory = directories::one(self.node.projection(), source.directory_id)?;
         let settings = &directory.settings;
@@ -154,9 +154,11 @@ impl Directories {
             Ok(people)
         };
         let people = self.watch(directory.id).visit().await?.run(search.boxed()).await?;
-        let person = match Vec::from_iter(people.iter().filter(|person| !person.disabled))[..] {
+        // A leaver whom the provider still knows can share the value with a successor.
+        let person = match &people[..] {
+            [] => return Err(Denial::NotAllowed.into()),
+            all if all.iter().all(|person| person.disabled) => return Err(Denial::Disabled.into()),
             [person] => person.clone(),
-            [] => return Err(if people.is_empty() { Denial::NotAllowed } else { Denial::Disabled }.into()),
             _ => return Err(super::provider::refused("several users of the directory have the value of the claim")),
         };
         // Only a password shows that such a person is enabled again.

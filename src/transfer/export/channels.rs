@@ -78,7 +78,11 @@ impl Exporter<'_> {
 
     pub(super) fn is_selected(&self, channel: &rows::Channel) -> Result<bool, ApiError> {
         let Some(author) = &self.author else {
-            return Ok(self.scope == ExportScope::Everything || is_open(channel.kind()));
+            // Nobody can read a closed archive without members, such as the copy of a channel that became private.
+            let id = ChannelId(channel.id);
+            let is_closed =
+                channel.archived && readers::is_adding_restricted(self.view, id)? && head(self.view, id)?.members == 0;
+            return Ok(self.scope == ExportScope::Everything || is_open(channel.kind()) && !is_closed);
         };
         let seat = Seat::find(self.view, channel, (UserId(author.id), author.role()))?;
         let suspension =

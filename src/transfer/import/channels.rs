@@ -130,7 +130,7 @@ fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Res
     if existing.as_ref().is_some_and(Option::is_none) || !all.is_in_zone(pass, link, &wanted)? {
         return fail(pass, index, "outside_zone");
     }
-    close_other_visibility(pass, &all.links, source, &wanted)?;
+    close_other_visibility(pass, &all.links, index, &wanted)?;
     let destination = if let Some((link, old)) = link.zip(existing.flatten()) {
         pass.ledger.channels.skip("already_imported", &source.id);
         update(pass, ImportChannel { key, link, channel: wanted, picture: None, continues: Vec::new() }, &old, false)?
@@ -213,12 +213,17 @@ fn update(pass: &Pass<'_>, mut command: ImportChannel, old: &rows::Channel, is_n
 }
 
 /// A channel that changed between public and private is imported again. Its other copy stays archived, without members.
-fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, source: &Channel, wanted: &rows::Channel) -> Result<()> {
+fn close_other_visibility(pass: &mut Pass<'_>, links: &Links, index: usize, wanted: &rows::Channel) -> Result<()> {
+    let source = &pass.archive.channels[index];
     let key = links::key(pass, source, wanted, !is_open(wanted.kind()));
     let Some(link) = links.get(pass, key)? else { return Ok(()) };
     let Some(old) = row(pass, link.channel)? else { return Ok(()) };
     pass.ledger.lose("visibility_changed", &source.id);
-    if pass.is_newest { close_linked(pass, (key, link), &old) } else { Ok(()) }
+    if !pass.is_newest {
+        return Ok(());
+    }
+    removals::update_copy(pass, index, ChannelId(old.id))?;
+    close_linked(pass, (key, link), &old)
 }
 
 fn close_linked(pass: &Pass<'_>, (key, link): (u64, ImportedChannel), old: &rows::Channel) -> Result<()> {
@@ -241,7 +246,7 @@ pub(super) fn close(pass: &Pass<'_>, old: &rows::Channel) -> Result<()> {
 }
 
 fn new_link(pass: &Pass<'_>, channel: u64) -> ImportedChannel {
-    ImportedChannel { channel, is_separate: false, source: if pass.is_current_version { pass.source } else { 0 } }
+    ImportedChannel { channel, is_separate: false, source: if pass.is_current_version { pass.workspace() } else { 0 } }
 }
 
 impl Conversations {

@@ -121,6 +121,15 @@ pub(super) fn has_surplus_files(part: &Part<'_>, old: &MessageContent) -> bool {
     old.files.len() > part.files.len()
 }
 
+/// Whether a text has changed without a mark, as when an app updates its message or an attachment is removed.
+/// Texts that were split, or whose links were rewritten, cannot be compared.
+fn is_changed_silently(pass: &Pass<'_>, part: &Part<'_>, row: &rows::Message) -> bool {
+    let message = &part.item.message;
+    let is_comparable = part.text.len() == message.text.len() && message.links.is_empty();
+    let may_apply = pass.is_newest && pass.is_current_version && pass.archive.format != Format::Holdfast;
+    is_comparable && may_apply && !part.has_text_of(row)
+}
+
 /// The content of a part, with its files stored. `None` if the message `old` is up to date.
 pub(super) fn convert(
     pass: &mut Pass<'_>,
@@ -128,7 +137,8 @@ pub(super) fn convert(
     old: Option<(&rows::Message, &MessageContent)>,
     location: &Location<'_>,
 ) -> Result<Option<ImportedContent>> {
-    let (message, old) = (&part.item.message, old.filter(|(row, _)| !row.is_placeholder()));
+    let is_revived = old.is_some_and(|(row, _)| row.deleted_ms > 0 && !row.is_placeholder());
+    let (message, old) = (&part.item.message, old.filter(|(row, _)| row.deleted_ms == 0));
     let mut content = ImportedContent { edited_ms: message.edited_ms, ..Default::default() };
     if message.deleted_ms > 0 {
         return Ok(Some(ImportedContent {
@@ -147,7 +157,9 @@ pub(super) fn convert(
         pass.ledger.lose(if may_drop { "file_removed" } else { "file_not_in_export" }, location);
     }
     let drops = has_surplus && may_drop;
-    if unedited.is_some_and(|row| message.edited_ms < row.edited_ms || !has_new_files(part, row) && !drops) {
+    let is_changed = unedited.is_some_and(|row| is_changed_silently(pass, part, row));
+    let is_needed = |row| has_new_files(part, row) || drops || is_changed;
+    if unedited.is_some_and(|row| message.edited_ms < row.edited_ms || !is_needed(row)) {
         return Ok(None);
     }
     content.body = part.text.to_string();
@@ -175,7 +187,7 @@ pub(super) fn convert(
     }
     present.retain(|_| !drops);
     let is_edit = old.is_some_and(|(row, _)| unedited.is_none() && row.body != content.body);
-    content.replaces = drops || is_edit && pass.archive.format != Format::Holdfast;
+    content.replaces = drops || is_changed || is_revived || is_edit && pass.archive.format != Format::Holdfast;
     if content.replaces {
         pass.require_current_version();
     }

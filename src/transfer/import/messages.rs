@@ -132,6 +132,7 @@ pub(super) fn import(pass: &mut Pass<'_>, index: usize, destination: &Destinatio
         let item = item.map_err(refused)?;
         let location = Location(&archive.channels[index].id, &item.message.id);
         let outcome = loader.add(&item, &location)?;
+        loader.pass.has_known_messages |= outcome == UNCHANGED || outcome == Outcome::Updated;
         is_certain &= !matches!(
             outcome,
             Outcome::Failed("ambiguous_message" | "thread_missing" | "invalid_record" | "time_in_future")
@@ -369,8 +370,12 @@ impl<'p, 'a> Loader<'p, 'a> {
     ) -> Result<Outcome> {
         let (view, message, seq) = (self.pass.target.view(), &part.item.message, u64::from(place.seq));
         let Some((stream, row)) = self.stored(command.key)? else { return Ok(Outcome::Skipped("duplicate")) };
-        if message.deleted_ms > 0 || row.deleted_ms > 0 && !row.is_placeholder() {
+        let is_deleted = row.deleted_ms > 0 && !row.is_placeholder();
+        if message.deleted_ms > 0 {
             return Ok(UNCHANGED);
+        }
+        if is_deleted && !(self.is_importing && self.pass.is_newest && self.pass.options.complete) {
+            return Ok(Outcome::Skipped("deleted_here"));
         }
         if !self.is_importing {
             if message.has_deleted_files

@@ -77,7 +77,7 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         }
         for (person, resolution) in chunk {
             let account = match resolution {
-                Resolution::Linked(link) => link.user,
+                Resolution::Linked(link) | Resolution::Renamed(link) => link.user,
                 Resolution::Matched(user) => *user,
                 Resolution::New if target.is_dry => pass.accounts.len() as u64 + 1,
                 Resolution::New => {
@@ -103,6 +103,7 @@ fn prepare(
     resolution: &Resolution,
     usernames: &mut HashSet<String>,
 ) -> Result<Option<ImportedPerson>> {
+    let mut email = None;
     let (link, new) = match resolution {
         Resolution::New => (link_of(pass, person, 0, true), Some(new_account(pass, person, usernames)?)),
         Resolution::Matched(user) => {
@@ -116,18 +117,33 @@ fn prepare(
             pass.ledger.people.skip("erased_account", &person.id);
             return Ok(None);
         }
-        Resolution::Linked(old) => {
+        Resolution::Renamed(old) if !pass.is_newest => (old.clone(), None),
+        Resolution::Linked(old) | Resolution::Renamed(old) => {
             let link = link_of(pass, person, old.user, old.is_created);
-            if link == *old || link.is_placeholder || !(pass.is_newest || old.is_placeholder) {
+            let is_known = link == *old || link.is_placeholder || !(pass.is_newest || old.is_placeholder);
+            if is_known && matches!(resolution, Resolution::Linked(_)) {
                 pass.ledger.people.skip("already_imported", &person.id);
                 return Ok(None);
             }
             update_account(pass, person, old)?;
+            email = new_address(pass, person, old)?;
             (link, None)
         }
     };
     pass.ledger.people.imported += 1;
-    Ok(Some(ImportedPerson { key: key(pass, person), link, new }))
+    Ok(Some(ImportedPerson { key: key(pass, person), link, new, email }))
+}
+
+/// The address that replaces the one which an earlier run gave an account for its notifications.
+fn new_address(pass: &mut Pass<'_>, person: &Person, old: &ImportedAccount) -> Result<Option<String>> {
+    let (view, address) = (pass.target.view(), address_hash(&person.email));
+    let stored = address_hash(&notices::wishes(view, UserId(old.user))?.mail_address);
+    if !old.is_created || [0, stored].contains(&address) || stored != old.email_hash || stored == 0 {
+        return Ok(None);
+    }
+    pass.require_current_version();
+    let allowed = mail::allowed(&notices::mail_rules(view)?.settings, &person.email);
+    Ok(Some(allowed.map(|address| address.to_string()).unwrap_or_default()))
 }
 
 /// Applies what has changed in the source since the last run, so that an admin's changes here stay.

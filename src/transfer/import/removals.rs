@@ -13,7 +13,8 @@ use holdfast_core::view::{Direction, ViewExt as _};
 use super::limits::{BATCH_BYTES_MAX, BATCH_RECORDS_MAX};
 use super::messages::visit_stored;
 use super::run::Pass;
-use super::{Result, channels};
+use super::target::refused;
+use super::{Result, channels, keys};
 
 /// Logs corrections in batches.
 pub(super) fn log(pass: &Pass<'_>, id: ChannelId, corrections: impl IntoIterator<Item = Correction>) -> Result<()> {
@@ -56,14 +57,15 @@ pub(super) fn handle_missing(pass: &mut Pass<'_>, channel: (ChannelId, &str), me
 
 /// The importing conversations that earlier runs of this source have made. Version 0.3 did not record the source.
 pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeSet<ChannelId>> {
-    let (view, mut found) = (pass.target.view(), BTreeSet::new());
+    let (view, workspace, mut found) = (pass.target.view(), pass.workspace(), BTreeSet::new());
     let sources =
         view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
     let is_only_source = sources.iter().all(|(key, _)| *key == Key::ImportSource(pass.source));
     let all = Key::ImportedChannel(0)..=Key::ImportedChannel(u64::MAX);
     for (_, link) in view.rows::<ImportedChannel>(all, Direction::Up, usize::MAX)? {
         let id = ChannelId(link.channel);
-        found.extend(((is_only_source || link.source == pass.source) && is_importing(view, id)?).then_some(id));
+        let is_own = if link.source == 0 { is_only_source } else { link.source == workspace };
+        found.extend((is_own && is_importing(view, id)?).then_some(id));
     }
     Ok(found)
 }
@@ -71,15 +73,56 @@ pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeSet<ChannelI
 /// The same for a conversation that the latest archive lacks altogether. A channel is then closed.
 pub(super) fn handle_missing_conversation(pass: &mut Pass<'_>, id: ChannelId) -> Result<()> {
     let Some(row) = pass.target.view().row::<rows::Channel>(Key::Channel(id))? else { return Ok(()) };
-    // A reply replaces its copy, which has the same key.
-    let mut messages = BTreeMap::new();
-    visit_stored(pass.target, id, |root, seq, row| {
-        let key = row.import_key().filter(|_| row.deleted_ms == 0);
-        messages.extend(key.map(|key| (key, Correction { key, root, seq, body: None })));
-    })?;
+    let (messages, authors) = stored(pass, id)?;
     // The report names no private conversation that the admin's archive does not.
     let name = if holdfast_core::access::is_open(row.kind()) { row.name.clone() } else { id.to_string() };
     pass.ledger.lose("channel_missing", &name);
+    // Exports keep former staff, so a conversation of strangers is from another server.
+    if !authors.is_empty() && !pass.accounts.values().any(|account| authors.contains(account)) {
+        messages.keys().for_each(|_| pass.ledger.lose("missing_uncertain", &name));
+        return Ok(());
+    }
     handle_missing(pass, (id, &name), messages.into_values().collect())?;
     if pass.options.complete && row.direct.is_empty() { channels::close(pass, &row) } else { Ok(()) }
+}
+
+/// The imported messages of a conversation that are not deleted, by key, and their authors.
+fn stored(pass: &Pass<'_>, id: ChannelId) -> Result<(BTreeMap<u64, Correction>, BTreeSet<u64>)> {
+    let (mut messages, mut authors) = (BTreeMap::new(), BTreeSet::new());
+    // A reply replaces its copy, which has the same key.
+    visit_stored(pass.target, id, |root, seq, row| {
+        if let Some(key) = row.import_key().filter(|_| row.deleted_ms == 0) {
+            messages.insert(key, Correction { key, root, seq, body: None });
+            authors.insert(row.sender);
+        }
+    })?;
+    Ok((messages, authors))
+}
+
+/// Applies a channel's deletions to the copy from before it changed between public and private.
+pub(super) fn update_copy(pass: &mut Pass<'_>, index: usize, id: ChannelId) -> Result<()> {
+    if !is_importing(pass.target.view(), id)? {
+        return Ok(());
+    }
+    let (archive, (mut missing, _), mut deleted) = (pass.archive, stored(pass, id)?, Vec::new());
+    let mut take = |thread: Option<&str>, message: &str| {
+        let key = pass.message_key(thread.map_or(0, |root| pass.message_key(0, root)), message);
+        Vec::from_iter((0..).map_while(|number| missing.remove(&keys::part(key, number))))
+    };
+    for deletion in archive.deletions.get(&index).into_iter().flatten() {
+        deleted.extend(take(deletion.thread.as_deref(), &deletion.id));
+    }
+    let mut has_known = false;
+    for item in archive.messages(index).map_err(refused)? {
+        let item = item.map_err(refused)?;
+        if !item.placeholder {
+            let parts = take(item.message.thread.as_deref(), &item.message.id);
+            has_known |= !parts.is_empty();
+            deleted.extend(parts.into_iter().filter(|_| item.message.deleted_ms > 0));
+        }
+    }
+    pass.has_known_messages |= has_known;
+    let channel = (id, archive.channels[index].id.as_str());
+    delete(pass, channel, "removed_in_source", deleted)?;
+    handle_missing(pass, channel, missing.into_values().collect())
 }

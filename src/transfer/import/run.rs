@@ -49,6 +49,8 @@ pub(super) struct Pass<'a> {
     pub(super) is_current_version: bool,
     /// They do not, and the run would show readers more than the source does.
     needs_current_version: bool,
+    /// It has a message of an earlier run.
+    pub(super) has_known_messages: bool,
     pub(super) now_ms: u64,
     /// The channels of closed teams that stay public.
     pub(super) public_channels: HashSet<&'a str>,
@@ -67,6 +69,11 @@ pub(super) struct Pass<'a> {
 impl Pass<'_> {
     pub(super) fn account(&self, person: &str) -> Option<u64> {
         self.accounts.get(person).copied()
+    }
+
+    /// Identifies the workspace. Slack's workspaces share the key of their source.
+    pub(super) fn workspace(&self) -> u64 {
+        keys::derive(self.source, &[b"workspace", self.archive.source.as_bytes()])
     }
 
     /// Notes a change that needs command level 7, so that the preview refuses the run without it.
@@ -183,6 +190,7 @@ fn pass(target: &Target, input: Input<'_>, key: u64, source: &ImportSource) -> R
         is_newest: archive.newest_ms >= source.newest_ms,
         is_current_version: holdfast_core::machine::has_fifth_rules(target.view())?,
         needs_current_version: false,
+        has_known_messages: false,
         now_ms: holdfast_base::clock::now_ms(),
         public_channels: teams::public_channels(archive, &source.public_teams, &mut ledger),
         links: MessageLinks::default(),
@@ -216,7 +224,9 @@ fn report(pass: Pass<'_>, disk: DiskState, largest_channel: u64) -> Result<Histo
     (ledger.dropped_fields, ledger.unknown_fields) = (read.dropped_fields.clone(), read.unknown_fields.clone());
     // A record that cannot be read may be one of the messages that seem to be missing.
     let is_damaged = [&read.channels, &read.messages, &read.other].iter().any(|tally| !tally.failed.is_empty());
-    let is_doubtful = !pass.is_newest || is_damaged && ledger.losses.contains_key("removed_as_missing");
+    // Without one in common, it is of another date range or another server.
+    let is_doubtful =
+        !pass.is_newest || (is_damaged || !pass.has_known_messages) && ledger.losses.contains_key("removed_as_missing");
     let undecided =
         keep_first(&mut account_matches, |one| one.decision) + keep_first(&mut channel_matches, |one| one.decision);
     let disk_bytes_needed = ledger.messages.imported * limits::DISK_BYTES_PER_MESSAGE
@@ -286,7 +296,7 @@ impl HistoryImportReport {
             }
             NO_SPACE => no_space(self.disk_bytes_needed, self.disk_bytes_free),
             NOT_COMPLETE => ApiError::new(StatusCode::CONFLICT, NOT_COMPLETE, "This archive cannot be declared complete.")
-                .with_detail("It has records that cannot be read, or is older than an earlier archive. Messages that the source still has could be deleted."),
+                .with_detail("It has records that cannot be read, is older than an earlier archive, or has none of its messages. Messages that the source still has could be deleted."),
             code if code == RefusalCode::UpgradePending.as_str() => ApiError::from(Refusal::from(RefusalCode::UpgradePending))
                 .with_detail("This run applies deletions, edits or settings. Finish the update of all nodes first."),
             _ => ApiError::from(Refusal::from(RefusalCode::FileStoreFull))

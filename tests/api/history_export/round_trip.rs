@@ -28,8 +28,12 @@ async fn chat(people: [&Person; 2], random: &mut Random) {
         let (body, seq) = (format!("消息 *{step}*"), other["seq"].as_u64());
         match (pick(9), seq) {
             (0, Some(seq)) => react(person, &stream, seq).await,
-            (1, Some(_)) if other["sender_id"] == person.id => person.change(other, Some(&body)).await,
-            (2, Some(_)) if other["sender_id"] == person.id => person.change(other, None).await,
+            (1, Some(_)) if other["sender_id"] == person.id && other["version"] == 1 => {
+                person.change(other, Some(&body)).await
+            }
+            (2, Some(_)) if other["sender_id"] == person.id && other["version"] == 1 => {
+                person.change(other, None).await
+            }
             (3, _) => drop(send_file(person, &stream, "a.txt", body.as_bytes()).await),
             (4, _) => {
                 drop(person.say(&stream, &format!("https://chat.example.lan/c/{channel}?m={}", root["seq"])).await)

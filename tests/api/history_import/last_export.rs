@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 
 use super::{plain, refused_job, two_people};
-use crate::support::imports::{lost, slack_message, slack_ts, zip_of};
+use crate::support::imports::{Mattermost, lost, slack_message, slack_ts, zip_of};
 use crate::support::{Options, Server};
 
 fn slack(day: &Value) -> NamedTempFile {
@@ -92,5 +92,58 @@ async fn what_the_latest_export_lacks_is_reported_and_goes_only_if_it_is_declare
     assert_eq!(ann.bodies(&direct).await, [""]);
     assert_eq!(ann.api.get("/channels/browse?archived=true").await.expect(200)["items"], json!([]));
     assert!(owner.audited("history.import").await.iter().any(|record| record["after"]["removed_messages"] == 3));
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_complete_export_brings_back_what_a_wrong_one_deleted_and_one_of_strangers_deletes_nothing() {
+    let (mut server, _) = Server::start_set_up(Options::plain()).await;
+    let recent = two_people().post("hall", plain("ann", 9, "newest"));
+    let all = recent.clone().post("hall", plain("bob", 2, "contract"));
+    server.import(&all, &[]).await;
+    let other =
+        Mattermost::new().channel("sales", "O").user("cy", &["sales"], json!({})).post("sales", plain("cy", 10, "hi"));
+    let later = two_people().post("hall", plain("ann", 10, "only the last day"));
+    let job = refused_job(&server.try_import(later.zip().path(), &["--complete"]).await);
+    assert_eq!(job["code"], "import_not_complete");
+
+    assert_eq!(server.import(&recent, &["--complete"]).await["additions"]["removed_messages"], 1);
+    assert_eq!(server.import(&all, &[]).await["ledger"]["messages"]["skipped"]["deleted_here"]["count"], 1);
+    assert_eq!(server.import(&all, &["--complete"]).await["additions"]["updated_messages"], 1);
+    let ann = server.imported_person("ann").await;
+    assert_eq!(ann.bodies(&ann.conversation("hall").await).await, ["contract", "newest"]);
+    ann.until_found("contract", &["contract"]).await;
+    server.import(&other, &[]).await;
+    assert_eq!(server.import(&other, &["--complete", "--dry-run"]).await["additions"]["removed_messages"], 0);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_text_that_changed_without_a_mark_is_replaced() {
+    let (mut server, _) = Server::start_set_up(Options::plain()).await;
+    for state in ["running", "failed"] {
+        server.import_zip(&slack(&json!([slack_message("U1", 1, state, json!({}))])), &[]).await;
+    }
+    let ann = server.imported_person("ann").await;
+    assert_eq!(ann.bodies(&ann.conversation("ops").await).await, ["failed"]);
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_leavers_username_and_address_bring_the_successor_no_history() {
+    let (mut server, _) = Server::start_set_up(Options::plain()).await;
+    let with = |name: &str, more: Value| {
+        let export = Mattermost::new().channel("hall", "O").user("ann", &["hall"], json!({})).user(name, &[], more);
+        export.direct(&["ann", name], plain(name, 1, "my salary"))
+    };
+    let address = json!({"email": "wei@corp.test"});
+    server.import(&with("wei", address.clone()), &[]).await;
+    let last = with("left", json!({"email": "left@corp.test", "delete_at": 5})).user("wei", &["hall"], address);
+    assert_eq!(refused_job(&server.try_import(last.zip().path(), &[]).await)["code"], "import_undecided");
+    server.import(&last, &["--accept", "messages"]).await;
+    server.finish_import().await;
+    let accounts = server.command(&["import", "accounts"]).run().await.stdout;
+    assert_eq!(Vec::from_iter(accounts.lines().skip(1)), [r#""ann","ann""#, r#""wei-2","wei""#]);
+    assert!(!server.imported_person("wei-2").await.conversations().await.contains_key(""));
     server.stop().await;
 }

@@ -159,7 +159,12 @@ pub(crate) async fn unlink(
     if how.undo == Some(true) {
         command.set_purpose(LinkPurpose::Undo);
         if link.told.username == user.username {
-            let username = app.directories.free_username(&user.username, &mut HashSet::new())?;
+            let username = match &link.former {
+                Some(former) if !app.names.is_taken(app.node.projection(), &former.username)? => {
+                    former.username.clone()
+                }
+                _ => app.directories.free_username(&user.username, &mut HashSet::new())?,
+            };
             command.renamed.push(Renaming { user: id.0, username });
         }
     }

@@ -56,13 +56,16 @@ pub(super) const MESSAGE: Fields = Fields {
 pub(super) const FILE: Fields = Fields {
     record: "message.files",
     redundant: &[
-        "created", "timestamp", "title", "filetype", "pretty_type", "user", "user_team", "editable", "is_*",
-        "external_*", "public_url_shared", "display_as_bot", "username", "url_*", "permalink*", "edit_link", "thumb_*",
+        "created", "timestamp", "filetype", "pretty_type", "user", "user_team", "editable", "is_*",
+        "external_id", "external_type", "public_url_shared", "display_as_bot", "username", "url_*", "permalink*", "edit_link", "thumb_*",
         "preview*", "lines*", "original_*", "image_*", "media_*", "has_*", "file_access", "channels", "groups", "ims",
         "shares", "comments_count", "converted_pdf", "mp4*", "hls*", "aac", "vtt", "duration_ms", "audio_wave_samples",
         "subtype", "updated", "pjpeg", "deanimate*", "skipped_shares", "source_team",
     ],
-    dropped: &["initial_comment", "transcription", "alt_txt", "reactions", "num_stars", "pinned_to", "plain_text"],
+    dropped: &[
+        "initial_comment", "transcription", "alt_txt", "reactions", "num_stars", "pinned_to", "plain_text", "title",
+        "external_url",
+    ],
 };
 
 #[rustfmt::skip]

@@ -176,6 +176,9 @@ impl Reader<'_, '_> {
             if ![0, file.bytes].contains(&source.number("size")) {
                 self.collector.ledger.lose("file_size_differs", self.location);
             }
+            if !file.name.starts_with(&*source.text("title")) {
+                fields::FILE.report_field(&mut self.collector.ledger, "title");
+            }
             fields::FILE.report(&mut self.collector.ledger, &source);
             message.files.push(file);
         }

@@ -199,6 +199,6 @@ pub(super) fn is_heading(line: &str) -> bool {
 
 fn escape_line_start(line: &str) -> String {
     let content = line.trim_start_matches(' ');
-    let is_markup = is_heading(content) || content.starts_with('>') || content.starts_with("---");
+    let is_markup = is_heading(content) || [">", "---", "- ", "+ "].iter().any(|sign| content.starts_with(sign));
     [&line[..line.len() - content.len()], if is_markup { "\\" } else { "" }, content].concat()
 }

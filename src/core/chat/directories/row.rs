@@ -263,4 +263,21 @@ pub struct Link {
     /// The channels that the directory took the person into.
     #[prost(fixed64, repeated, tag = "6")]
     pub joined: Vec<u64>,
+    /// What undoing the link restores; absent if the directory created the account. Level 7.
+    #[prost(message, optional, tag = "7")]
+    pub former: Option<FormerNames>,
+}
+
+/// An account's names before an admin linked it.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct FormerNames {
+    /// Its username.
+    #[prost(string, tag = "1")]
+    pub username: String,
+    /// Its display name.
+    #[prost(string, tag = "2")]
+    pub display_name: String,
+    /// When it was linked, in Unix milliseconds.
+    #[prost(uint64, tag = "3")]
+    pub until_ms: u64,
 }

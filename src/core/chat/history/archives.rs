@@ -30,6 +30,7 @@ pub(crate) fn close_former_copies(changes: &mut Changes<'_>) -> Read<()> {
         Direction::Up,
         usize::MAX,
     )?;
+    let mut private_origins = BTreeSet::new();
     let (mut copies, mut private_names, mut private_keys) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
     for id in links.iter().map(|(_, link)| ChannelId(link.channel)) {
         let Some(row) = changes.row::<rows::Channel>(Key::Channel(id))?.filter(|row| row.direct.is_empty()) else {
@@ -39,14 +40,18 @@ pub(crate) fn close_former_copies(changes: &mut Changes<'_>) -> Read<()> {
         if row.kind() == ChannelKind::Private {
             private_names.insert(row.name.to_lowercase());
             private_keys.extend(first);
+            private_origins.insert((row.created_ms, row.creator));
         } else if row.archived
             && changes.row::<rows::ChannelHead>(Key::ChannelHead(id))?.is_none_or(|head| head.members == 0)
         {
-            copies.push((id, row.name.to_lowercase(), first));
+            copies.push((id, row.name.to_lowercase(), first, (row.created_ms, row.creator)));
         }
     }
-    for (id, name, first) in copies {
-        if private_names.contains(&name) || first.is_some_and(|key| private_keys.contains(&key)) {
+    for (id, name, first, origin) in copies {
+        if private_names.contains(&name)
+            || private_origins.contains(&origin)
+            || first.is_some_and(|key| private_keys.contains(&key))
+        {
             changes.put(Key::AddingSwitches(id), Reference { id: 1 })?;
         }
     }

@@ -105,6 +105,9 @@ pub struct ImportedPerson {
     /// The account to create.
     #[prost(message, optional, tag = "3")]
     pub new: Option<NewAccount>,
+    /// The new address for the notifications of an existing account; empty: none. Level 7.
+    #[prost(string, optional, tag = "4")]
+    pub email: Option<String>,
 }
 
 /// An account that an import creates.
@@ -395,7 +398,8 @@ impl Action {
             Self::Begin(begin) => begin.removed_messages > 0 || !begin.source.public_teams.is_empty(),
             Self::Channel(channel) => !channel.continues.is_empty() || channel.link.source != 0,
             Self::Messages(batch) => batch.messages.iter().flat_map(|one| &one.content).any(|content| content.replaces),
-            Self::People(_) | Self::Members(_) | Self::MarkRead(_) | Self::Complete(_) | Self::Finish(_) => false,
+            Self::People(batch) => batch.people.iter().any(|person| person.email.is_some()),
+            Self::Members(_) | Self::MarkRead(_) | Self::Complete(_) | Self::Finish(_) => false,
         };
         if is_new { 7 } else { 6 }
     }

@@ -162,15 +162,15 @@ fn update(ctx: &mut Context<'_>, channel: ChannelId, place: Place, message: &Imp
     let is_expected = |row: &Arc<rows::Message>| {
         row.import_key() == Some(message.key)
             && row.edits + 1 == message.version
-            && (row.deleted_ms == 0 || row.is_placeholder() && message.content.is_some())
+            && (row.deleted_ms == 0 || message.content.as_ref().is_some_and(|new| new.replaces || row.is_placeholder()))
     };
     let key = Key::Message(place.0, place.1);
     let old = ctx.changes.row::<rows::Message>(key)?.filter(is_expected).ok_or(RefusalCode::StaleVersion)?;
     if let Some(content) = &message.content {
         set_content(ctx, place, &old, content)?;
         if let Some(copy) = copies::copy(&ctx.changes, place)?.filter(|_| content.replaces)
-            && let Some(row) =
-                ctx.changes.row::<rows::Message>(Key::Message(copy.0, copy.1))?.filter(|row| row.deleted_ms == 0)
+            && let Some(row) = ctx.changes.row::<rows::Message>(Key::Message(copy.0, copy.1))?
+            && (row.deleted_ms == 0 || old.deleted_ms > 0)
         {
             let extras = Some(rows::Extras { quote: message.root, ..content.extras.clone().unwrap_or_default() });
             set_content(ctx, copy, &row, &ImportedContent { extras, ..content.clone() })?;

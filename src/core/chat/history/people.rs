@@ -3,18 +3,22 @@
 use super::commands::{ImportPeople, ImportedPerson, NewAccount};
 use super::row::ImportedAccount;
 use crate::chat::users::{self, Creation};
-use crate::chat::{Context, Ruled, imports, pictures};
+use crate::chat::{Context, Ruled, directories, imports, links, pictures};
 use crate::event::Event;
 use crate::ids::{UserId, earlier_id};
 use crate::keys::Key;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Role};
-use crate::view::View as _;
+use crate::view::{View as _, ViewExt as _};
 
 /// Links each person to an account, which is created if it is new.
 pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportPeople) -> Ruled<()> {
     let last_id = ctx.id;
-    for (ImportedPerson { key, link, new }, behind) in batch.people.iter().zip((0..batch.people.len() as u64).rev()) {
+    let providers =
+        Vec::from_iter(directories::all(&ctx.changes)?.iter().filter(|one| one.is_provider()).map(|one| one.id));
+    for (ImportedPerson { key, link, new, email }, behind) in
+        batch.people.iter().zip((0..batch.people.len() as u64).rev())
+    {
         ctx.id = earlier_id(last_id, behind);
         let user = if new.is_some() { ctx.id } else { link.user };
         if ctx.changes.get(&Key::User(UserId(user)))?.is_some() == new.is_some() {
@@ -22,6 +26,18 @@ pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportPeople) -> Ruled<()> {
         }
         if let Some(new) = new {
             create(ctx, new, link)?;
+        }
+        if let Some(email) = email {
+            let wishes = Key::NoticeWishes(UserId(user));
+            let old = ctx.changes.row::<rows::NoticeWishes>(wishes)?.unwrap_or_default();
+            ctx.changes.put(wishes, rows::NoticeWishes { mail_address: email.clone(), ..(*old).clone() })?;
+        }
+        // An address that has changed hands no longer says whose account is reserved for it.
+        let old = ctx.changes.row::<ImportedAccount>(Key::ImportedAccount(*key))?.unwrap_or_default();
+        if (old.user, old.email_hash) != (user, link.email_hash) {
+            for address in [old.email_hash, link.email_hash] {
+                links::end_reservations(ctx, &providers, address)?;
+            }
         }
         ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, ..link.clone() })?;
     }

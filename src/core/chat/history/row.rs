@@ -49,7 +49,7 @@ pub struct ImportedChannel {
     /// It is beside a conversation that already had messages.
     #[prost(bool, tag = "2")]
     pub is_separate: bool,
-    /// The key of its source; 0: unknown. Level 7.
+    /// The key of its source's workspace; 0: unknown. Level 7.
     #[prost(fixed64, tag = "3")]
     pub source: u64,
 }

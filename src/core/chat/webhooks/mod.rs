@@ -102,6 +102,21 @@ pub(crate) fn update(ctx: &mut Context<'_>, command: &UpdateWebhook) -> Ruled<Re
     Ok(Reply::Webhook(view))
 }
 
+/// Ends the webhooks that a user has made or changed since a time.
+pub(super) fn end_since(ctx: &mut Context<'_>, user: UserId, since_ms: u64) -> Ruled<()> {
+    let all = Key::Webhook(WebhookId(0))..=Key::Webhook(WebhookId(u64::MAX));
+    for (key, row) in ctx.changes.rows::<rows::Webhook>(all, Direction::Up, usize::MAX)? {
+        let is_theirs = row.creator == user.0 && row.created_ms.max(row.changed_ms) >= since_ms;
+        let Some(token) = LookupHash::try_from(row.token_hash.as_ref()).ok().filter(|_| is_theirs) else { continue };
+        let new = rows::Webhook { token_hash: bytes::Bytes::new(), changed_ms: ctx.now_ms, ..(*row).clone() };
+        let (before, after) = (Some(audit::webhook(&row)), Some(audit::webhook(&new)));
+        ctx.changes.delete(Key::WebhookToken(token))?;
+        ctx.changes.put(key, new)?;
+        ctx.audit(Act { action: "webhook.end", kind: "webhook", target: row.id, before, after });
+    }
+    Ok(())
+}
+
 /// The channel, when the actor may manage it.
 fn managed(ctx: &Context<'_>, id: ChannelId) -> Ruled<Arc<rows::Channel>> {
     let row = channel(&ctx.changes, id)?;

@@ -157,7 +157,7 @@ fn restrict_groups(own: &mut DirectorySettings, other: &DirectorySettings) {
 
 impl Record for Link {
     const FIELDS: &'static [Field<Self>] = &[
-        field!("entry": directory, person),
+        field!("entry": directory, person, former),
         // The directory may enable only an account that it has disabled itself.
         field!(shut_out => |own, other| own.shut_out &= other.shut_out),
         field!("sync": told, joined),

@@ -18,28 +18,32 @@ fn fingerprint(created_ms: u64, text: &str) -> u64 {
     keys::derive(created_ms, &[text.as_bytes()])
 }
 
-/// For each of the `unlinked` people: an account of an earlier run, other than the `linked` ones, that has one of their messages.
-pub(super) fn find(pass: &Pass<'_>, linked: &HashSet<u64>, unlinked: &HashSet<&str>) -> Result<HashMap<String, u64>> {
+/// For each of the `unlinked` people: an earlier run's link to the account that has one of their messages.
+pub(super) fn find(pass: &Pass<'_>, unlinked: &HashSet<&str>) -> Result<HashMap<String, ImportedAccount>> {
     let all = Key::ImportedAccount(0)..=Key::ImportedAccount(u64::MAX);
     let links = pass.target.view().rows::<ImportedAccount>(all, Direction::Up, usize::MAX)?;
-    let vanished = HashSet::from_iter(links.iter().map(|(_, link)| link.user).filter(|user| !linked.contains(user)));
-    let mut found = HashMap::new();
-    if vanished.is_empty() || unlinked.is_empty() {
-        return Ok(found);
+    let links: HashMap<u64, _> = links.into_iter().map(|(_, link)| (link.user, link)).collect();
+    let mut found = Vec::new();
+    if links.is_empty() || unlinked.is_empty() {
+        return Ok(HashMap::new());
     }
-    let samples = newest_messages(pass, &vanished)?;
+    // Messages that their author still has: another person can have sent the same text at the same time.
+    let mut kept = HashSet::new();
+    let samples = newest_messages(pass, &links.keys().copied().collect())?;
     for index in 0..pass.archive.channels.len() {
         for item in pass.archive.messages(index).map_err(refused)? {
             let message = item.map_err(refused)?.message;
-            if unlinked.contains(message.sender.as_str()) {
-                found.extend(
-                    samples.get(&fingerprint(message.created_ms, &message.text)).map(|user| (message.sender, *user)),
-                );
+            let sample = fingerprint(message.created_ms, &message.text);
+            match samples.get(&sample) {
+                Some(user) if unlinked.contains(message.sender.as_str()) => found.push((sample, message.sender, *user)),
+                Some(_) => drop(kept.insert(sample)),
+                None => {}
             }
         }
         pass.target.advance(0)?;
     }
-    Ok(found)
+    found.retain(|(sample, ..)| !kept.contains(sample));
+    Ok(found.into_iter().map(|(_, person, user)| (person, (*links[&user]).clone())).collect())
 }
 
 /// The fingerprints of the newest imported messages of some accounts, each with its account.

@@ -23,6 +23,8 @@ use crate::import::{AccountMatch, MatchDecision, MatchReason, Result};
 pub(super) enum Resolution {
     /// That of an earlier run.
     Linked(ImportedAccount),
+    /// That of an earlier run, in which the person had another username.
+    Renamed(ImportedAccount),
     /// An existing one. A preview also assumes this of an undecided match.
     Matched(u64),
     New,
@@ -30,7 +32,9 @@ pub(super) enum Resolution {
 
 pub(super) struct Matcher {
     addresses: Addresses,
-    by_messages: HashMap<String, u64>,
+    by_messages: HashMap<String, ImportedAccount>,
+    /// The accounts whose messages are now those of a person with a new username. Whoever has the old one is somebody else.
+    renamed: HashSet<u64>,
     /// The accounts that earlier runs gave to people of this archive.
     linked: HashSet<u64>,
 }
@@ -92,11 +96,9 @@ impl Matcher {
                 None => return Err(invalid(format!("The archive has no person {name:?}."))),
             }
         }
-        Ok(Self {
-            addresses: Addresses::read(pass.target.view())?,
-            by_messages: authors::find(pass, &linked, &unlinked)?,
-            linked,
-        })
+        let by_messages = authors::find(pass, &unlinked)?;
+        let renamed = by_messages.values().map(|link| link.user).collect();
+        Ok(Self { addresses: Addresses::read(pass.target.view())?, by_messages, renamed, linked })
     }
 
     pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
@@ -111,10 +113,11 @@ impl Matcher {
             Some(link) if is_name_reused(person, link) => {
                 user(pass, link.user)?.map(|user| (user, MatchReason::DifferentEmail))
             }
+            Some(link) if self.renamed.contains(&link.user) && pass.archive.format == Format::Mattermost => None,
             Some(link) => return keep(person, link, choice.as_ref()),
             None => match (self.suggest(pass, person)?, self.by_messages.get(&person.id)) {
-                (found, Some(author)) if found.as_ref().is_none_or(|(user, _)| user.id != *author) => {
-                    user(pass, *author)?.map(|user| (user, MatchReason::Messages))
+                (found, Some(author)) if found.as_ref().is_none_or(|(user, _)| user.id != author.user) => {
+                    user(pass, author.user)?.map(|user| (user, MatchReason::Messages))
                 }
                 (Some((user, _)), _) if person.disabled != user.disabled && person.kind != PersonKind::Bot => {
                     Some((user, MatchReason::Deactivated))
@@ -153,7 +156,10 @@ impl Matcher {
         Ok(match link {
             _ if decision == MatchDecision::Rejected => Resolution::New,
             Some(link) if link.user == account.id => Resolution::Linked((*link).clone()),
-            _ => Resolution::Matched(account.id),
+            _ => match self.by_messages.get(&person.id).filter(|author| author.user == account.id) {
+                Some(author) => Resolution::Renamed(author.clone()),
+                None => Resolution::Matched(account.id),
+            },
         })
     }
 
