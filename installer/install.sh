@@ -198,7 +198,7 @@ look_around() {
   case $start_line in *" witness "*) was_witness=1 ;; esac
   if is_paired && [ ! -e "$data/node.toml" ]; then was_witness=1; fi
   [ -e "$unit" ] || return 0
-  [ -n "$user_mode$installed" ] || by_hand=${start_line%% *}
+  [ -n "$user_mode$installed" ] || { by_hand=$(binary_in "$start_line"); by_hand=${by_hand:-${start_line%% *}}; }
   found=$(unit_setting User | tail -n 1)
   [ -z "$found" ] || server_user=$found
   ! is_running || was_running=1
@@ -256,7 +256,7 @@ check_all() {
   check_versions
   check_mounts
   check_access
-  [ -z "$systemd" ] || check_masks
+  [ -z "$systemd" ] || { check_masks; check_unit_command; }
   [ -n "$user_mode" ] || check_fapolicyd "$lib/"
   check_signature "$@"
   check_room "$lib" 150

@@ -30,6 +30,34 @@ unit_lines() { # unit_lines FILE: each setting on one line, as [Section]Name=val
     line != "" { sub(/[ \t]*=[ \t]*/, "=", line); print section line; line = "" }' "$1"
 }
 
+# The word of an ExecStart= value that is the Holdfast binary, without systemd's prefixes and quotes. A wrapper may come before it.
+binary_in() ( # binary_in COMMAND
+  set -f
+  # shellcheck disable=SC2046  # split into words
+  set -- $(printf '%s\n' "$1" | tr "\"'" '  ' | sed 's/^[-@+!: ]*//')
+  previous=''
+  for word; do
+    shift
+    case $previous:$word:${1:-} in
+    --data:*) false ;;
+    *:*/current/bin/holdfast:* | :holdfast:* | :*/holdfast:* | *[:/]holdfast:serve | *[:/]holdfast:witness) true ;;
+    *:/*/holdfast:*) [ -f "$word" ] && [ -x "$word" ] ;;
+    # Renamed. A script is not asked for its version, because it might start a server.
+    :/*:* | *:/*:serve | *:/*:witness) head -c 4 "$word" 2>/dev/null | grep -q ELF && [ -n "$(version_of "$word")" ] ;;
+    *) false ;;
+    esac && { printf '%s\n' "$word"; break; }
+    previous=$word
+  done
+  return 0
+)
+unit_command() { unit_lines "$unit" | sed -n 's/^\[Service\]ExecStart=//p' | tail -n 1; }
+
+check_unit_command() {
+  [ -f "$unit" ] && [ -n "$(unit_command)" ] && [ -z "$(binary_in "$(unit_command)")" ] || return 0
+  fail "ExecStart= in $unit does not name the Holdfast binary, so it may not start the new version. Name the binary there. A start script of your own belongs in a drop-in (systemctl ${user_mode:+--user }edit holdfast), and must run $lib/current/bin/holdfast" \
+    "$unit 的 ExecStart= 中没有磐信的程序，可能无法启动新版本。请在其中写明该程序。您自己的启动脚本请放到 drop-in 文件中（systemctl ${user_mode:+--user }edit holdfast），并让它运行 $lib/current/bin/holdfast"
+}
+
 # The unit need not stem from the installed version: the console leaves an edited one alone, and an upgrade may have been killed.
 # So its origin is the most similar of all that were ever shipped. units/ has those of releases whose folder may be gone.
 find_origin() {
@@ -44,7 +72,15 @@ find_origin() {
 
 # The added and changed lines, as a drop-in. A line that empties a list takes the following lines of that list along.
 own_lines() {
-  { unit_lines "$origin"; echo; unit_lines "$unit"; } | awk -v program="$lib/current/bin/holdfast" '
+  { unit_lines "$origin"; echo; unit_lines "$unit"; } | awk -v program="$lib/current/bin/holdfast" -v binary="$(binary_in "$(unit_command)")" '
+    function with_program(text,  at, rest) {
+      for (at = 2; binary != "" && at <= length(text); at++) {
+        rest = substr(text, at + length(binary))
+        if (substr(text, at, length(binary)) == binary && substr(text, at - 1, 1) ~ /[-=@+!: \t"\047]/ && rest ~ /^([ \t"\047]|$)/)
+          return substr(text, 1, at - 1) program rest
+      }
+      return text
+    }
     $0 == "" { edited = 1; next }
     !edited { known[$0] = 1; next }
     { name = $0; sub(/=.*/, "", name) }
@@ -52,7 +88,7 @@ own_lines() {
     $0 == name "=" { emptied[name] = 1 }
     { end = index($0, "]"); line = substr($0, end + 1) }
     substr($0, 1, end) != section { section = substr($0, 1, end); print section }
-    sub(/^ExecStart=[^ ]+/, "ExecStart=" program, line) { print "ExecStart=" }
+    line ~ /^ExecStart=./ { print "ExecStart="; line = with_program(line) }
     { print line }'
 }
 

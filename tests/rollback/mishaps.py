@@ -133,6 +133,17 @@ class Mishaps(Single):
         self.shell(f"cmp ~/edited {UNIT}.d/holdfast.service.replaced-*")
         self.purge()
 
+    def a_wrapped_start_command_is_kept(self) -> None:
+        self.install_old()
+        self.shell(f"sed -i.stock 's,^ExecStart=.*,ExecStart=/usr/local/bin/start-chat,' {UNIT}")
+        self.refused(f"sh {self.upgrade_line}", "does not name the Holdfast binary")
+        command = 'ExecStart=-/usr/bin/nice -n 5 "/opt/holdfast/{}/bin/holdfast" serve --data ' + DATA
+        self.shell(f"sed 's,^ExecStart=.*,{command.format(self.old)},' {UNIT}.stock >{UNIT}; rm {UNIT}.stock")
+        self.shell(f"systemctl daemon-reload; sh {self.upgrade_line}")
+        self.wait_for(self.new)
+        expect(self.shell(f"cat {KEPT}"), command.format("current"))
+        self.purge()
+
     def a_manual_installation_is_refused_by_the_deb_and_taken_over(self) -> None:
         unit = (SOURCE / "docs/OPERATIONS.md").read_text().split("```ini\n")[1].split("```")[0]
         self.shell(f"install ~/holdfast-{self.old}/bin/holdfast /usr/local/bin/; useradd --system holdfast")
@@ -167,6 +178,7 @@ class Mishaps(Single):
             self.an_interrupted_upgrade_leaves_a_server,
             self.a_kill_after_the_switch_is_repaired,
             self.only_own_edits_of_the_unit_are_kept,
+            self.a_wrapped_start_command_is_kept,
             self.a_manual_installation_is_refused_by_the_deb_and_taken_over,
             self.the_deb_names_an_overriding_unit,
         ):
