@@ -140,6 +140,9 @@ tell_rollback() {
   elif [ -n "$installed" ] && older "$installed" "$version"; then
     say "To roll back: sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade" \
       "如需回退：sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade"
+    [ -n "$user_mode" ] || [ -z "$systemd" ] || ! older "$installed" 0.4.0 ||
+      say "On RHEL 8 and older systems, that version's unit does not start. There, run: ln -sfn $installed $lib/current && systemctl restart holdfast" \
+        "在 RHEL 8 及更旧的系统上，该版本的单元文件无法启动。请改为执行：ln -sfn $installed $lib/current && systemctl restart holdfast"
   fi
   has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
     "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"

@@ -346,7 +346,8 @@ fn go_back(client: &AdminClient, args: &BackArgs, output: &Output) -> Result<(),
     let places = managed()?;
     let view = client.request_blocking(Method::GET, ROUTE, None).map_err(|error| match error {
         AdminError::NotRunning { starting: None, .. } => CliError::failed(
-            "no server is running. To roll back without it, run: sh /opt/holdfast/PREVIOUS-VERSION/install.sh --allow-downgrade",
+            "no server is running. To roll back without it, run: sh /opt/holdfast/PREVIOUS-VERSION/install.sh --allow-downgrade \
+             (on RHEL 8 and older systems, see manual/SYSTEMS.md instead)",
         ),
         other => other.into(),
     })?;

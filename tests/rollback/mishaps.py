@@ -144,6 +144,13 @@ class Mishaps(Single):
         expect(self.shell(f"cat {KEPT}"), command.format("current"))
         self.purge()
 
+    def a_rollback_keeps_the_corrected_unit(self) -> None:
+        self.install_old()
+        self.shell(f"sh {self.upgrade_line}; holdfast update back --yes")
+        self.wait_for(self.old)
+        self.require_new_unit()
+        self.purge()
+
     def a_manual_installation_is_refused_by_the_deb_and_taken_over(self) -> None:
         unit = (SOURCE / "docs/OPERATIONS.md").read_text().split("```ini\n")[1].split("```")[0]
         self.shell(f"install ~/holdfast-{self.old}/bin/holdfast /usr/local/bin/; useradd --system holdfast")
@@ -179,6 +186,7 @@ class Mishaps(Single):
             self.a_kill_after_the_switch_is_repaired,
             self.only_own_edits_of_the_unit_are_kept,
             self.a_wrapped_start_command_is_kept,
+            self.a_rollback_keeps_the_corrected_unit,
             self.a_manual_installation_is_refused_by_the_deb_and_taken_over,
             self.the_deb_names_an_overriding_unit,
         ):

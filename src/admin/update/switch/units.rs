@@ -11,12 +11,20 @@ const UNITS: [&str; 3] = ["holdfast.service", "holdfast-update.path", "holdfast-
 
 /// Replaces the units of one version by those of another. What does not work is told and changes nothing: the old ones start any version.
 pub(super) fn follow(places: &Places, (from, to): (&str, &str)) {
+    if has_faulty_units(to) {
+        return;
+    }
     for name in UNITS {
         let of = |version: &str| places.programs().join(version).join(name);
         if let Err(error) = replace(&places.units().join(name), (&of(from), &of(to))) {
             tracing::warn!(%error, name, "the unit stays as it was");
         }
     }
+}
+
+/// The units before 0.4.0 do not start on RHEL 8 and older systems. Later ones also run those versions, so a rollback keeps them.
+fn has_faulty_units(version: &str) -> bool {
+    ["0.1.", "0.2.", "0.3."].iter().any(|series| version.starts_with(series))
 }
 
 fn replace(installed: &Path, (old, new): (&Path, &Path)) -> io::Result<()> {
@@ -35,6 +43,12 @@ fn replace(installed: &Path, (old, new): (&Path, &Path)) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_units_before_0_4_are_faulty() {
+        assert!(["0.1.0", "0.2.0", "0.3.0", "0.3.1"].into_iter().all(has_faulty_units));
+        assert!(!["0.4.0", "0.10.0", "0.30.0", "1.0.3"].into_iter().any(has_faulty_units));
+    }
 
     #[test]
     fn a_unit_that_somebody_changed_stays() {
