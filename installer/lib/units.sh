@@ -64,6 +64,8 @@ find_origin() {
   origin='' fewest=''
   for candidate in "$lib/$installed/holdfast.service" "$lib/.same/holdfast.service" "$lib"/*/holdfast.service "$here"/lib/units/*.service; do
     [ -f "$candidate" ] || continue
+    # A shipped unit without its sandbox resembles the manual's, which never names this folder.
+    if [ "${candidate##*/}" = manual.service ] && grep -qF "$lib/current/" "$unit"; then continue; fi
     if cmp -s "$candidate" "$unit"; then origin=$candidate; return 0; fi
     count=$({ unit_lines "$candidate" | sort -u; unit_lines "$unit" | sort -u; } | sort | uniq -u | wc -l)
     if [ -z "$fewest" ] || [ "$count" -lt "$fewest" ]; then origin=$candidate fewest=$count; fi

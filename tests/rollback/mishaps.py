@@ -151,6 +151,13 @@ class Mishaps(Single):
         self.require_new_unit()
         self.purge()
 
+    def a_deleted_sandbox_is_printed(self) -> None:
+        self.install_old()
+        self.shell(f"sed -i '/^AmbientCapabilities=/,/^SystemCallErrorNumber=/d' {UNIT}; systemctl daemon-reload")
+        expect(self.shell(f"sh {self.upgrade_line}"), "\n  ProtectSystem=strict\n", "\n  PrivateDevices=yes\n")
+        self.shell(f"[ ! -e {KEPT} ]")
+        self.purge()
+
     def a_manual_installation_is_refused_by_the_deb_and_taken_over(self) -> None:
         unit = (SOURCE / "docs/OPERATIONS.md").read_text().split("```ini\n")[1].split("```")[0]
         self.shell(f"install ~/holdfast-{self.old}/bin/holdfast /usr/local/bin/; useradd --system holdfast")
@@ -187,6 +194,7 @@ class Mishaps(Single):
             self.only_own_edits_of_the_unit_are_kept,
             self.a_wrapped_start_command_is_kept,
             self.a_rollback_keeps_the_corrected_unit,
+            self.a_deleted_sandbox_is_printed,
             self.a_manual_installation_is_refused_by_the_deb_and_taken_over,
             self.the_deb_names_an_overriding_unit,
         ):
