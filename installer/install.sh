@@ -625,6 +625,7 @@ install_all() {
   copy_data
   write_settings
   take_role
+  note_switch
   switch_program
   record_rollback
   if [ -n "$systemd" ]; then write_units; start_server; fi
@@ -639,7 +640,7 @@ install_all() {
 
 # What an undoing would have needed. The program of an installation by hand stays as the version before.
 tidy_up() {
-  rm -rf "$lib/.same" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  rm -rf "$lib/.same" "$lib/.switching" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
   forget_saved_units
   # The update service runs the last version that became ready.
   if [ -L "$lib/proven" ] && [ -n "$start" ]; then ln -sfn "$version" "$lib/proven"; fi

@@ -117,26 +117,41 @@ undo_rollback() {
     $as_server rm -f "$base/update/state.json"
   fi
 }
+# For a second run, if this one is killed between the switch and the record.
+undo_switch_note() { rm -f "$lib/.switching"; }
+note_switch() {
+  [ -n "$installed" ] && [ "$installed" != "$version" ] || return 0
+  undo="undo_switch_note $undo"
+  echo "$installed $version" >"$lib/.switching"
+  flush "$lib/.switching"
+}
+unrecorded_version() {
+  [ -n "$earlier_hold" ] && [ -e "$lib/.switching" ] || return 0 # without the hold, the update may have been accepted
+  read -r from to <"$lib/.switching" || return 0
+  [ "$to" != "$version" ] || [ ! -d "$lib/$from" ] || echo "$from"
+}
 # The record says that the update succeeded, so it comes after the switch. From then on it holds the level in place of hold_level.
 record_rollback() {
-  [ -n "$installed" ] && [ "$installed" != "$version" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
+  replaced=$installed
+  [ "$installed" != "$version" ] || replaced=$(unrecorded_version)
+  [ -n "$replaced" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
   [ "$role" = new ] && has_data || return 0
   rm -f "$lib/update.json.before"
   [ ! -e "$lib/update.json" ] || cp -p "$lib/update.json" "$lib/update.json.before"
   undo="undo_rollback $undo"
   $as_server mkdir -p -m 0700 "$base/update"
-  level=$("$lib/$installed/bin/holdfast" update level 2>/dev/null) || level=
-  "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null || return 0
+  level=$("$lib/$replaced/bin/holdfast" update level 2>/dev/null) || level=
+  "$program" update record --data "$data" --from "$replaced" ${level:+--level "$level"} >/dev/null || return 0
   rollback=1 held=
-  undo_hold
+  if [ "$replaced" = "$installed" ]; then undo_hold; else $as_server rm -f "$data/update-hold"; fi
 }
 
 tell_rollback() {
   [ -z "$held" ] || say "You can go back to $before, and new features stay off, until you run \`holdfast update accept\`." \
     "在执行 \`holdfast update accept\` 之前，可以回退到 $before，新功能也暂不启用。"
   if [ -n "$rollback" ]; then
-    say "Keep this version with \`holdfast update accept\`, or roll back to $installed with \`holdfast update back\`." \
-      "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $installed。"
+    say "Keep this version with \`holdfast update accept\`, or roll back to $replaced with \`holdfast update back\`." \
+      "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $replaced。"
   elif [ -n "$installed" ] && older "$installed" "$version"; then
     say "To roll back: sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade" \
       "如需回退：sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade"

@@ -110,8 +110,10 @@ class Mishaps(Single):
         self.shell("! systemctl is-active holdfast && systemctl start holdfast")
         self.wait_for(self.new)
         expect(self.shell("holdfast update look"), "holdfast update accept")
-        self.shell(f"{INSTALLED}; [ ! -e {UNIT}.d ]")
+        expect(self.shell(f"{INSTALLED}; [ ! -e {UNIT}.d ]"), f"roll back to {self.old}")
         self.require_new_unit()
+        self.shell("holdfast update back --yes")
+        self.wait_for(self.old)
         self.purge()
 
     def only_own_edits_of_the_unit_are_kept(self) -> None:
