@@ -197,10 +197,10 @@ look_around() {
   find_data
   case $start_line in *" witness "*) was_witness=1 ;; esac
   if is_paired && [ ! -e "$data/node.toml" ]; then was_witness=1; fi
+  found=$(unit_setting User | tail -n 1) # also in a drop-in that --uninstall has kept
+  [ -z "$found" ] || server_user=$found
   [ -e "$unit" ] || return 0
   [ -n "$user_mode$installed" ] || { by_hand=$(binary_in "$start_line"); by_hand=${by_hand:-${start_line%% *}}; }
-  found=$(unit_setting User | tail -n 1)
-  [ -z "$found" ] || server_user=$found
   ! is_running || was_running=1
 }
 
@@ -667,8 +667,10 @@ remove_all() {
     disable_and_stop holdfast.service 2>/dev/null || true
     [ -n "$user_mode" ] || disable_and_stop holdfast-update.path 2>/dev/null || true
   fi
-  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
-    "$extra/30-install.conf" "$extra/zz-install.conf" "$extra"/holdfast*.replaced-*
+  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service"
+  [ -z "$purge" ] || rm -f "$extra/10-kept.conf" "$extra"/holdfast*.replaced-*
+  # These override a kept command, which may name an earlier data directory.
+  grep -qs '^ExecStart=' "$extra/10-kept.conf" || rm -f "$extra/20-witness.conf" "$extra/30-install.conf" "$extra/zz-install.conf"
   [ -n "$user_mode" ] || { rm -f "$NO_AMBIENT"; remove_fapolicyd_rules; }
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
@@ -680,6 +682,7 @@ remove_all() {
     rm -f "$EXISTING_ACCOUNTS"
   fi
   [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
+  [ ! -d "$extra" ] || say "Your own settings of the service are kept, in $extra." "您对系统服务的自定义设置已保留在 $extra。"
   if [ -z "$purge" ]; then say "Holdfast is removed. The data are still in $data." "磐信已卸载。数据仍在 $data。"; return 0; fi
   say "Holdfast is removed, with all data." "磐信和全部数据都已删除。"
 }

@@ -143,6 +143,8 @@ class Mishaps(Single):
         self.shell(f"sed 's,^ExecStart=.*,{command.format(self.old)},' {UNIT}.stock >{UNIT}; rm {UNIT}.stock")
         self.shell(f"systemctl daemon-reload; sh {self.upgrade_line}")
         self.wait_for(self.new)
+        expect(self.shell(f"{INSTALLED} --uninstall; ls {UNIT}.d/*.replaced-*"), f"are kept, in {UNIT}.d")
+        self.shell(f"sh {self.installer}")
         expect(self.shell(f"cat {KEPT}"), command.format("current"))
         self.purge()
 
