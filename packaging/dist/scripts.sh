@@ -18,6 +18,11 @@ refuse_second_installation() {
 }
 
 OWN_UNIT=/etc/systemd/system/holdfast.service
+DEFAULT_DATA=/var/lib/holdfast/data
+DATA_NOTE=/etc/holdfast/data-directory # install.sh leaves it behind
+DATA_DROP_IN=$OWN_UNIT.d/20-data-directory.conf
+
+noted_data() { grep -s -m 1 '^/' "$DATA_NOTE" || true; }
 
 # The administrator's command for the service, as FILE:ExecStart=COMMAND. Empty if the package's applies.
 own_start_line() { grep -sH '^ *ExecStart *= *[^ ]' "$OWN_UNIT" "$OWN_UNIT".d/*.conf | tail -n 1; }
@@ -30,9 +35,14 @@ starts_other_binary() { # sets start_file
 
 # Before a first installation. The server of a manual one would keep running in place of the package's.
 refuse_manual_installation() {
-  ! starts_other_binary ||
-    fail "$start_file starts another binary than /usr/bin/holdfast, so this package would not be used. Run \`systemctl disable holdfast; systemctl stop holdfast\`, move that file and the old binary away, and install again. The data stay." \
-      "$start_file 启动的不是 /usr/bin/holdfast，这个软件包不会生效。请执行 \`systemctl disable holdfast; systemctl stop holdfast\`，移走该文件和旧程序，再重新安装。数据会保留。"
+  if starts_other_binary; then
+    say "$start_file starts another binary than /usr/bin/holdfast, so this package would not be used. Run \`systemctl disable holdfast; systemctl stop holdfast\`, move that file and the old binary away, and install again. The data stay." \
+      "$start_file 启动的不是 /usr/bin/holdfast，这个软件包不会生效。请执行 \`systemctl disable holdfast; systemctl stop holdfast\`，移走该文件和旧程序，再重新安装。数据会保留。" >&2
+    moved=$(moved_data)
+    case ${moved%/} in '' | "$DEFAULT_DATA" | "$(noted_data)") exit 1 ;; esac
+    fail "To keep using the data in $moved, first run: mkdir -p ${DATA_NOTE%/*} && echo '$moved' >$DATA_NOTE" \
+      "如需继续使用 $moved 中的数据，请先执行：mkdir -p ${DATA_NOTE%/*} && echo '$moved' >$DATA_NOTE"
+  fi
   ! is_running ||
     fail "A Holdfast service that is not from this package is running. Stop it first: systemctl stop holdfast" \
       "有一个不属于本软件包的磐信服务正在运行。请先停止它：systemctl stop holdfast"
@@ -77,8 +87,34 @@ adapt_to_system() {
   add_fapolicyd_rules /usr/bin/holdfast
 }
 
+# Before the first start: uses the data directory of an earlier installation, and says so if there is no data.
+adopt_data() {
+  noted=$(noted_data)
+  if [ -n "$noted" ] && [ -z "$(own_start_line)" ]; then
+    mode=serve
+    [ -e "$noted/node.toml" ] || [ ! -e "$noted/pair/pair.toml" ] || mode=witness
+    mkdir -p "$OWN_UNIT.d"
+    cat >"$DATA_DROP_IN" <<TEXT
+# Written by the package from $DATA_NOTE, and removed with it.
+[Unit]
+RequiresMountsFor="$noted"
+[Service]
+ExecStart=
+ExecStart=/usr/bin/holdfast $mode --data "$noted"
+ReadWritePaths="$noted"
+TEXT
+    say "The service uses the data directory $noted, as $DATA_NOTE says." "按照 $DATA_NOTE，服务使用数据目录 $noted。"
+  fi
+  moved=$(moved_data)
+  data=${moved:-$DEFAULT_DATA}
+  [ -e "$data/node.toml" ] || [ -e "$data/pair/pair.toml" ] ||
+    say "There is no data in $data, so this is a new, empty server. To use existing data, write its directory to $DATA_NOTE, remove the package and install it again." \
+      "$data 中没有数据，因此这是一台全新的空服务器。如需使用已有数据，请把其目录写入 $DATA_NOTE，卸载软件包后重新安装。"
+}
+
 undo_adapting() {
-  rm -f "$NO_AMBIENT"
+  rm -f "$NO_AMBIENT" "$DATA_DROP_IN"
+  rmdir "$OWN_UNIT.d" 2>/dev/null || true
   remove_fapolicyd_rules
 }
 
@@ -100,12 +136,12 @@ prepare_upgrade() {
 }
 
 # The service's data directory, if an override names it.
-moved_data() { own_start_line | sed -n 's/.*--data[= ]*\([^ ]*\).*/\1/p'; }
+moved_data() { own_start_line | sed -n 's/.*--data[= ]*\("\([^"]*\)"\|\([^ ]*\)\).*/\2\3/p'; }
 
 # Before unpacking, because a reboot may start the new version before its other scripts have run: hold_early OLD-VERSION
 hold_early() {
   moved=$(moved_data)
-  data=${moved:-/var/lib/holdfast/data}
+  data=${moved:-$DEFAULT_DATA}
   [ -e "$data/node.toml" ] && [ ! -e "$data/update-hold" ] || return 0
   runuser -u holdfast -- sh -c 'umask 077 && echo "$1" >"$2" && { sync "$2" 2>/dev/null || sync; }' - "$1" "$data/update-hold" || true
 }
@@ -114,7 +150,7 @@ hold_early() {
 successor_refuses_configuration() {
   is_running && holdfast --version | grep -q ' 0\.[12]\.' || return 1
   moved=$(moved_data)
-  config=${moved:-/var/lib/holdfast/data}/holdfast.toml
+  config=${moved:-$DEFAULT_DATA}/holdfast.toml
   if [ ! -e "$config" ] || holdfast config show --config "$config" >/dev/null; then return 1; fi
   say "The older version would not start with this configuration, so the newer one keeps running. Correct it, then run: systemctl restart holdfast" \
     "旧版本无法使用当前配置启动，因此新版本仍在运行。请修改配置，然后执行：systemctl restart holdfast" >&2
@@ -159,5 +195,6 @@ say_what_stays() {
     "消息、文件和设置仍保留在 /var/lib/holdfast，用户 holdfast 也会保留。如需彻底删除："
   echo "  rm -r /var/lib/holdfast && userdel holdfast"
   moved=$(moved_data)
+  moved=${moved:-$(noted_data)}
   case $moved in '' | /var/lib/holdfast*) ;; *) say "The data directory $moved stays too." "数据目录 $moved 也会保留。" ;; esac
 }

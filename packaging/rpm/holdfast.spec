@@ -44,6 +44,7 @@ getent passwd holdfast >/dev/null || create_user holdfast /var/lib/holdfast
 @SCRIPTS@
 adapt_to_system
 tell_overrides >&2
+[ "$1" -gt 1 ] || adopt_data
 if [ "$1" -gt 1 ] && ! prepare_upgrade "$(cat /run/holdfast-package-before)" "systemctl restart holdfast"; then
   # rpm goes on after a failure, and the old package restarts the service when it is removed.
   keep_running

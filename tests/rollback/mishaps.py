@@ -162,6 +162,13 @@ class Mishaps(Single):
         self.shell(f"[ ! -e {KEPT} ]")
         self.purge()
 
+    def the_deb_uses_the_data_directory_of_the_archive(self) -> None:
+        self.shell(f"sh {self.installer} --data /srv/chat; {INSTALLED} --uninstall")
+        expect(self.shell(f"dpkg -i {STICK}/holdfast-{self.new}.deb"), "uses the data directory /srv/chat")
+        self.shell("holdfast status --data /srv/chat")
+        expect(self.shell(f"[ ! -e {DATA} ]; dpkg --purge holdfast"), "/srv/chat stays")
+        self.purge()
+
     def a_manual_installation_is_refused_by_the_deb_and_taken_over(self) -> None:
         unit = (SOURCE / "docs/OPERATIONS.md").read_text().split("```ini\n")[1].split("```")[0]
         self.shell(f"install ~/holdfast-{self.old}/bin/holdfast /usr/local/bin/; useradd --system holdfast")
@@ -199,6 +206,7 @@ class Mishaps(Single):
             self.a_wrapped_start_command_is_kept,
             self.a_rollback_keeps_the_corrected_unit,
             self.a_deleted_sandbox_is_printed,
+            self.the_deb_uses_the_data_directory_of_the_archive,
             self.a_manual_installation_is_refused_by_the_deb_and_taken_over,
             self.the_deb_names_an_overriding_unit,
         ):
