@@ -313,6 +313,7 @@ tell_plan() {
       say "This machine is one of a pair. Upgrade the standby first; the active one hands over when it stops." \
         "本机是双机中的一台。请先升级备节点；主节点停止时会自动切换。"
     fi
+    plan_final
   fi
 }
 

@@ -146,7 +146,50 @@ record_rollback() {
   if [ "$replaced" = "$installed" ]; then undo_hold; else $as_server rm -f "$data/update-hold"; fi
 }
 
+# A pair moves to the new level with its last node's upgrade, unless the active node holds it. One that has accepted no longer does.
+old_level='' final=''
+foresee_final() { # foresee_final NEW-BINARY: fails if the pair's settings cannot be read
+  pair_level=$("$1" --json update level --data "$data" 2>/dev/null | sed -n 's/.*"pair_level": *\([0-9]*\).*/\1/p')
+  [ -n "$pair_level" ] && [ -n "$old_level" ] || return 1
+  final=''
+  [ "$pair_level" -le "$old_level" ] || final=1
+}
+say_final() {
+  say "This upgrade is final: the new version was already accepted on another node, so there is no rollback." \
+    "本次升级不能撤销：新版本已在其他节点上确认，无法回退。"
+}
+say_maybe_final() {
+  say "If the new version was already accepted on another node, this upgrade is final, and there is no rollback." \
+    "如果新版本已在其他节点上确认，本次升级就不能撤销，无法回退。"
+}
+plan_final() {
+  older "$before" "$version" || return 0
+  old_level=$("${by_hand:-$lib/$installed/bin/holdfast}" update level 2>/dev/null) || old_level=
+  if ! foresee_final "$here/bin/holdfast"; then say_maybe_final; elif [ -n "$final" ]; then say_final; fi
+}
+
+# Succeeds if a rollback can be offered.
+tell_pair_rollback() {
+  [ -n "$held$rollback" ] && is_paired || return 0
+  is_known=1
+  foresee_final "$program" || is_known=$pair_level
+  if [ -n "$rollback" ] && "$program" --json update look --data "$data" 2>/dev/null | grep -q '"before": null'; then final=1; fi
+  if [ -n "$final" ]; then say_final; return 1; fi
+  if [ -z "$is_known" ]; then
+    say_maybe_final
+    say "Once the server runs, \`holdfast update look\` shows whether you can roll back." "服务器运行后，可用 \`holdfast update look\` 查看能否回退。"
+    return 1
+  fi
+  say "Accept the new version only after all nodes are upgraded." "请在所有节点都升级之后，再确认新版本。"
+}
+
 tell_rollback() {
+  if tell_pair_rollback; then offer_rollback; fi
+  has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
+    "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"
+}
+
+offer_rollback() {
   [ -z "$held" ] || say "You can go back to $before, and new features stay off, until you run \`holdfast update accept\`." \
     "在执行 \`holdfast update accept\` 之前，可以回退到 $before，新功能也暂不启用。"
   if [ -n "$rollback" ]; then
@@ -159,6 +202,4 @@ tell_rollback() {
       say "On RHEL 8 and older systems, that version's unit does not start. There, run: ln -sfn $installed $lib/current && systemctl restart holdfast" \
         "在 RHEL 8 及更旧的系统上，该版本的单元文件无法启动。请改为执行：ln -sfn $installed $lib/current && systemctl restart holdfast"
   fi
-  has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
-    "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"
 }

@@ -173,7 +173,10 @@ pub(crate) fn run(global: &Global, args: &UpdateArgs, output: &Output) -> Result
         UpdateCommand::Hold(args) => hold((&client, global), args, output),
         UpdateCommand::Switch => switch(output),
         UpdateCommand::Record(args) => record((&client, global), args, output),
-        UpdateCommand::Level => output.show(&json!({ "level": LEVEL }), &LEVEL.to_string()),
+        UpdateCommand::Level => {
+            let pair_level = get_pair(&client, &global.data).and_then(|pair| level_after_upgrade(&pair));
+            output.show(&json!({ "level": LEVEL, "pair_level": pair_level }), &LEVEL.to_string())
+        }
         UpdateCommand::Verify(args) => {
             let found = verify(&args.file, &args.keys).map_err(CliError::failed)?;
             output.show(&found, &format!("Version {} is signed by {}.", found.version, found.signed_by))
@@ -217,17 +220,37 @@ fn hold((client, global): (&AdminClient, &Global), args: &HoldArgs, output: &Out
         || format!("The hold on new features is unchanged: replacing version {from} adds none here."),
         |level| {
             hold_pair(client, &global.data, level);
+            let after = get_pair(client, &global.data).and_then(|pair| level_after_upgrade(&pair));
+            if after.is_some_and(|after| after > u64::from(level)) {
+                return "This update is final: the new version was already accepted on another node.".to_owned();
+            }
             format!("You can go back to {from}, and new features stay off, until you run `holdfast update accept`.")
         },
     );
     output.show(&json!({ "before": from, "level_held": level }), &text)
 }
 
+const PAIR: &str = "/admin/v1/pair";
+
+fn get_pair(client: &AdminClient, data: &Path) -> Option<Value> {
+    data.join("pair/pair.toml").exists().then(|| client.request_blocking(Method::GET, PAIR, None).ok()).flatten()
+}
+
+/// The command level that the pair uses once this node runs this binary. Above the old version's, there is no rollback.
+fn level_after_upgrade(pair: &Value) -> Option<u64> {
+    let (settings, own) = (&pair["settings"], &pair["status"]["member"]);
+    if pair["status"]["active"] == *own {
+        // It holds the current level before it stops.
+        return settings["level"].as_u64();
+    }
+    let others = settings["members"].as_array()?.iter().filter(|member| member["number"] != *own);
+    let levels = others.filter_map(|member| member["level"].as_u64());
+    levels.chain(settings["level_held"].as_u64()).chain([u64::from(LEVEL)]).min()
+}
+
 fn hold_pair(client: &AdminClient, data: &Path, level: u32) {
-    const PAIR: &str = "/admin/v1/pair";
-    let pair = data.join("pair/pair.toml").exists().then(|| client.request_blocking(Method::GET, PAIR, None).ok());
-    if pair.flatten().is_some_and(|pair| pair["settings"]["level_held"].is_null()) {
-        // A standby refuses this. It is upgraded first, so the active node's old version still holds the level.
+    if get_pair(client, data).is_some_and(|pair| pair["settings"]["level_held"].is_null()) {
+        // A standby refuses this. The active node holds the level for it, unless that one has already accepted.
         drop(client.request_blocking(Method::PATCH, PAIR, Some(&json!({ "level_held": level }))));
     }
 }
@@ -507,5 +530,22 @@ fn switch(output: &Output) -> Result<(), CliError> {
             let why = run.error.as_ref().map(|trouble| format!(": {}", trouble.text)).unwrap_or_default();
             output.show(&run, &format!("From {} to {}: {:?}{why}", run.from, run.to, run.state))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_last_standby_without_a_hold_raises_the_level() {
+        let (old, new) = (u64::from(LEVEL) - 1, u64::from(LEVEL));
+        let after = |active: u16, other: u64, held: Option<u64>| {
+            let members = json!([{ "number": 1, "level": old }, { "number": 2, "level": other }]);
+            let settings = json!({ "members": members, "level": old, "level_held": held });
+            level_after_upgrade(&json!({ "status": { "member": 1, "active": active }, "settings": settings }))
+        };
+        assert_eq!(after(2, new, None), Some(new));
+        assert_eq!([after(2, old, None), after(2, new, Some(old)), after(1, new, None)], [Some(old); 3]);
     }
 }
