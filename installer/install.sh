@@ -197,10 +197,10 @@ look_around() {
   find_data
   case $start_line in *" witness "*) was_witness=1 ;; esac
   if is_paired && [ ! -e "$data/node.toml" ]; then was_witness=1; fi
-  [ -e "$unit" ] || return 0
-  [ -n "$user_mode$installed" ] || by_hand=${start_line%% *}
-  found=$(unit_setting User | tail -n 1)
+  found=$(unit_setting User | tail -n 1) # also in a drop-in that --uninstall has kept
   [ -z "$found" ] || server_user=$found
+  [ -e "$unit" ] || return 0
+  [ -n "$user_mode$installed" ] || { by_hand=$(binary_in "$start_line"); by_hand=${by_hand:-${start_line%% *}}; }
   ! is_running || was_running=1
 }
 
@@ -256,7 +256,7 @@ check_all() {
   check_versions
   check_mounts
   check_access
-  [ -z "$systemd" ] || check_masks
+  [ -z "$systemd" ] || { check_masks; check_unit_command; }
   [ -n "$user_mode" ] || check_fapolicyd "$lib/"
   check_signature "$@"
   check_room "$lib" 150
@@ -313,6 +313,7 @@ tell_plan() {
       say "This machine is one of a pair. Upgrade the standby first; the active one hands over when it stops." \
         "本机是双机中的一台。请先升级备节点；主节点停止时会自动切换。"
     fi
+    plan_final
   fi
 }
 
@@ -625,6 +626,7 @@ install_all() {
   copy_data
   write_settings
   take_role
+  note_switch
   switch_program
   record_rollback
   if [ -n "$systemd" ]; then write_units; start_server; fi
@@ -639,7 +641,7 @@ install_all() {
 
 # What an undoing would have needed. The program of an installation by hand stays as the version before.
 tidy_up() {
-  rm -rf "$lib/.same" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
+  rm -rf "$lib/.same" "$lib/.switching" "$keys.before" "$lib/update.json.before" ${drop_in:+"$drop_in.before"}
   forget_saved_units
   # The update service runs the last version that became ready.
   if [ -L "$lib/proven" ] && [ -n "$start" ]; then ln -sfn "$version" "$lib/proven"; fi
@@ -666,8 +668,10 @@ remove_all() {
     disable_and_stop holdfast.service 2>/dev/null || true
     [ -n "$user_mode" ] || disable_and_stop holdfast-update.path 2>/dev/null || true
   fi
-  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service" "$extra/10-kept.conf" "$extra/20-witness.conf" \
-    "$extra/30-install.conf" "$extra/zz-install.conf" "$extra"/holdfast*.replaced-*
+  rm -f "$unit" "$units/holdfast-update.path" "$units/holdfast-update.service"
+  [ -z "$purge" ] || rm -f "$extra/10-kept.conf" "$extra"/holdfast*.replaced-*
+  # These override a kept command, which may name an earlier data directory.
+  grep -qs '^ExecStart=' "$extra/10-kept.conf" || rm -f "$extra/20-witness.conf" "$extra/30-install.conf" "$extra/zz-install.conf"
   [ -n "$user_mode" ] || { rm -f "$NO_AMBIENT"; remove_fapolicyd_rules; }
   rmdir "$extra" 2>/dev/null || true
   [ -z "$systemd" ] || sc daemon-reload
@@ -679,6 +683,7 @@ remove_all() {
     rm -f "$EXISTING_ACCOUNTS"
   fi
   [ -n "$user_mode" ] || rmdir /etc/holdfast 2>/dev/null || true
+  [ ! -d "$extra" ] || say "Your own settings of the service are kept, in $extra." "您对系统服务的自定义设置已保留在 $extra。"
   if [ -z "$purge" ]; then say "Holdfast is removed. The data are still in $data." "磐信已卸载。数据仍在 $data。"; return 0; fi
   say "Holdfast is removed, with all data." "磐信和全部数据都已删除。"
 }

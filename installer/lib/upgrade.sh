@@ -117,30 +117,89 @@ undo_rollback() {
     $as_server rm -f "$base/update/state.json"
   fi
 }
+# For a second run, if this one is killed between the switch and the record.
+undo_switch_note() { rm -f "$lib/.switching"; }
+note_switch() {
+  [ -n "$installed" ] && [ "$installed" != "$version" ] || return 0
+  undo="undo_switch_note $undo"
+  echo "$installed $version" >"$lib/.switching"
+  flush "$lib/.switching"
+}
+unrecorded_version() {
+  [ -n "$earlier_hold" ] && [ -e "$lib/.switching" ] || return 0 # without the hold, the update may have been accepted
+  read -r from to <"$lib/.switching" || return 0
+  [ "$to" != "$version" ] || [ ! -d "$lib/$from" ] || echo "$from"
+}
 # The record says that the update succeeded, so it comes after the switch. From then on it holds the level in place of hold_level.
 record_rollback() {
-  [ -n "$installed" ] && [ "$installed" != "$version" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
+  replaced=$installed
+  [ "$installed" != "$version" ] || replaced=$(unrecorded_version)
+  [ -n "$replaced" ] && [ -n "$systemd" ] && [ -z "$user_mode$was_witness" ] || return 0
   [ "$role" = new ] && has_data || return 0
   rm -f "$lib/update.json.before"
   [ ! -e "$lib/update.json" ] || cp -p "$lib/update.json" "$lib/update.json.before"
   undo="undo_rollback $undo"
   $as_server mkdir -p -m 0700 "$base/update"
-  level=$("$lib/$installed/bin/holdfast" update level 2>/dev/null) || level=
-  "$program" update record --data "$data" --from "$installed" ${level:+--level "$level"} >/dev/null || return 0
+  level=$("$lib/$replaced/bin/holdfast" update level 2>/dev/null) || level=
+  "$program" update record --data "$data" --from "$replaced" ${level:+--level "$level"} >/dev/null || return 0
   rollback=1 held=
-  undo_hold
+  if [ "$replaced" = "$installed" ]; then undo_hold; else $as_server rm -f "$data/update-hold"; fi
+}
+
+# A pair moves to the new level with its last node's upgrade, unless the active node holds it. One that has accepted no longer does.
+old_level='' final=''
+foresee_final() { # foresee_final NEW-BINARY: fails if the pair's settings cannot be read
+  pair_level=$("$1" --json update level --data "$data" 2>/dev/null | sed -n 's/.*"pair_level": *\([0-9]*\).*/\1/p')
+  [ -n "$pair_level" ] && [ -n "$old_level" ] || return 1
+  final=''
+  [ "$pair_level" -le "$old_level" ] || final=1
+}
+say_final() {
+  say "This upgrade is final: the new version was already accepted on another node, so there is no rollback." \
+    "本次升级不能撤销：新版本已在其他节点上确认，无法回退。"
+}
+say_maybe_final() {
+  say "If the new version was already accepted on another node, this upgrade is final, and there is no rollback." \
+    "如果新版本已在其他节点上确认，本次升级就不能撤销，无法回退。"
+}
+plan_final() {
+  older "$before" "$version" || return 0
+  old_level=$("${by_hand:-$lib/$installed/bin/holdfast}" update level 2>/dev/null) || old_level=
+  if ! foresee_final "$here/bin/holdfast"; then say_maybe_final; elif [ -n "$final" ]; then say_final; fi
+}
+
+# Succeeds if a rollback can be offered.
+tell_pair_rollback() {
+  [ -n "$held$rollback" ] && is_paired || return 0
+  is_known=1
+  foresee_final "$program" || is_known=$pair_level
+  if [ -n "$rollback" ] && "$program" --json update look --data "$data" 2>/dev/null | grep -q '"before": null'; then final=1; fi
+  if [ -n "$final" ]; then say_final; return 1; fi
+  if [ -z "$is_known" ]; then
+    say_maybe_final
+    say "Once the server runs, \`holdfast update look\` shows whether you can roll back." "服务器运行后，可用 \`holdfast update look\` 查看能否回退。"
+    return 1
+  fi
+  say "Accept the new version only after all nodes are upgraded." "请在所有节点都升级之后，再确认新版本。"
 }
 
 tell_rollback() {
+  if tell_pair_rollback; then offer_rollback; fi
+  has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
+    "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"
+}
+
+offer_rollback() {
   [ -z "$held" ] || say "You can go back to $before, and new features stay off, until you run \`holdfast update accept\`." \
     "在执行 \`holdfast update accept\` 之前，可以回退到 $before，新功能也暂不启用。"
   if [ -n "$rollback" ]; then
-    say "Keep this version with \`holdfast update accept\`, or roll back to $installed with \`holdfast update back\`." \
-      "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $installed。"
+    say "Keep this version with \`holdfast update accept\`, or roll back to $replaced with \`holdfast update back\`." \
+      "执行 \`holdfast update accept\` 保留此版本，或执行 \`holdfast update back\` 回退到 $replaced。"
   elif [ -n "$installed" ] && older "$installed" "$version"; then
     say "To roll back: sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade" \
       "如需回退：sh $lib/$installed/install.sh ${user_mode:+--user }--allow-downgrade"
+    [ -n "$user_mode" ] || [ -z "$systemd" ] || ! older "$installed" 0.4.0 ||
+      say "On RHEL 8 and older systems, that version's unit does not start. There, run: ln -sfn $installed $lib/current && systemctl restart holdfast" \
+        "在 RHEL 8 及更旧的系统上，该版本的单元文件无法启动。请改为执行：ln -sfn $installed $lib/current && systemctl restart holdfast"
   fi
-  has_keys "$keys" || say "Warning: this release has no update key, so signed updates are refused. See manual/UPDATES.md." \
-    "警告：这个版本没有附带升级密钥，带签名的升级会被拒绝。请参阅 manual/UPDATES.zh-CN.md。"
 }

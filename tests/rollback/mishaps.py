@@ -110,8 +110,10 @@ class Mishaps(Single):
         self.shell("! systemctl is-active holdfast && systemctl start holdfast")
         self.wait_for(self.new)
         expect(self.shell("holdfast update look"), "holdfast update accept")
-        self.shell(f"{INSTALLED}; [ ! -e {UNIT}.d ]")
+        expect(self.shell(f"{INSTALLED}; [ ! -e {UNIT}.d ]"), f"roll back to {self.old}")
         self.require_new_unit()
+        self.shell("holdfast update back --yes")
+        self.wait_for(self.old)
         self.purge()
 
     def only_own_edits_of_the_unit_are_kept(self) -> None:
@@ -131,6 +133,40 @@ class Mishaps(Single):
         if (found := self.shell(f"grep -v '^#' {KEPT}")).split() != kept.split():
             raise Failure(f"{KEPT} has:\n{found}")
         self.shell(f"cmp ~/edited {UNIT}.d/holdfast.service.replaced-*")
+        self.purge()
+
+    def a_wrapped_start_command_is_kept(self) -> None:
+        self.install_old()
+        self.shell(f"sed -i.stock 's,^ExecStart=.*,ExecStart=/usr/local/bin/start-chat,' {UNIT}")
+        self.refused(f"sh {self.upgrade_line}", "does not name the Holdfast binary")
+        command = 'ExecStart=-/usr/bin/nice -n 5 "/opt/holdfast/{}/bin/holdfast" serve --data ' + DATA
+        self.shell(f"sed 's,^ExecStart=.*,{command.format(self.old)},' {UNIT}.stock >{UNIT}; rm {UNIT}.stock")
+        self.shell(f"systemctl daemon-reload; sh {self.upgrade_line}")
+        self.wait_for(self.new)
+        expect(self.shell(f"{INSTALLED} --uninstall; ls {UNIT}.d/*.replaced-*"), f"are kept, in {UNIT}.d")
+        self.shell(f"sh {self.installer}")
+        expect(self.shell(f"cat {KEPT}"), command.format("current"))
+        self.purge()
+
+    def a_rollback_keeps_the_corrected_unit(self) -> None:
+        self.install_old()
+        self.shell(f"sh {self.upgrade_line}; holdfast update back --yes")
+        self.wait_for(self.old)
+        self.require_new_unit()
+        self.purge()
+
+    def a_deleted_sandbox_is_printed(self) -> None:
+        self.install_old()
+        self.shell(f"sed -i '/^AmbientCapabilities=/,/^SystemCallErrorNumber=/d' {UNIT}; systemctl daemon-reload")
+        expect(self.shell(f"sh {self.upgrade_line}"), "\n  ProtectSystem=strict\n", "\n  PrivateDevices=yes\n")
+        self.shell(f"[ ! -e {KEPT} ]")
+        self.purge()
+
+    def the_deb_uses_the_data_directory_of_the_archive(self) -> None:
+        self.shell(f"sh {self.installer} --data /srv/chat; {INSTALLED} --uninstall")
+        expect(self.shell(f"dpkg -i {STICK}/holdfast-{self.new}.deb"), "uses the data directory /srv/chat")
+        self.shell("holdfast status --data /srv/chat")
+        expect(self.shell(f"[ ! -e {DATA} ]; dpkg --purge holdfast"), "/srv/chat stays")
         self.purge()
 
     def a_manual_installation_is_refused_by_the_deb_and_taken_over(self) -> None:
@@ -167,6 +203,10 @@ class Mishaps(Single):
             self.an_interrupted_upgrade_leaves_a_server,
             self.a_kill_after_the_switch_is_repaired,
             self.only_own_edits_of_the_unit_are_kept,
+            self.a_wrapped_start_command_is_kept,
+            self.a_rollback_keeps_the_corrected_unit,
+            self.a_deleted_sandbox_is_printed,
+            self.the_deb_uses_the_data_directory_of_the_archive,
             self.a_manual_installation_is_refused_by_the_deb_and_taken_over,
             self.the_deb_names_an_overriding_unit,
         ):
