@@ -157,7 +157,7 @@ step("an open conversation is read-only, shows a later run, and opens at the fin
   await choose(writeExport(`${folder}/later`, { later: true }));
   await decide("port", t.renamed.confirmed);
   await sees(t.rule.missing_in_export);
-  await admin.getByLabel(t.options.complete).check();
+  await admin.getByLabel(t.options.complete).click();
   await sees(t.rule.removed_as_missing);
   await look(admin, "complete");
   await confirm(t.run.start);

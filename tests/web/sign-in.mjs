@@ -367,7 +367,7 @@ step("an OpenID provider leads back to the page first wanted, once the account i
 
 step("a wrong link is undone, and signs the phone out", async () => {
   await goTo(en.console.page.people);
-  await desk.getByRole("main").getByText("xiaoyu", { exact: true }).click();
+  await desk.getByRole("main").getByRole("link", { name: /xiaoyu/ }).click();
   await button(desk, en.staff.way.undo).click();
   await says(dialog(desk), en.staff.way.undo_hint);
   await look(desk, "undo");

@@ -56,6 +56,10 @@ pub struct Archive {
     pub channels: Vec<Channel>,
     /// The IDs of the people whom the archive refers to but has no record of.
     pub placeholders: HashSet<String>,
+    /// The IDs of the people who belong to another workspace.
+    pub externals: HashSet<String>,
+    /// The workspace, if the archive is of only one in an Enterprise Grid organisation.
+    pub workspace: String,
     /// The time of the newest message that is not dated in the future.
     pub newest_ms: u64,
     /// The input, and what reading dropped. Nothing is counted as imported yet.
@@ -121,13 +125,26 @@ impl Archive {
             collector.count_unused_files();
         }
         collector.report_done()?;
-        let Collector { people, channels, placeholders, ledger, deletions, link_targets, closed_teams, .. } = collector;
+        let Collector {
+            people,
+            channels,
+            placeholders,
+            externals,
+            workspace,
+            ledger,
+            deletions,
+            link_targets,
+            closed_teams,
+            ..
+        } = collector;
         Ok(Self {
             format,
             source,
             people,
             channels,
             placeholders,
+            externals,
+            workspace,
             newest_ms,
             ledger,
             deletions,

@@ -47,6 +47,8 @@ const PROBLEMS: &[(&str, &str)] = &[
     ("headings_missing", "a header row must name the columns `person` or `email`, and `account`"),
     ("no_pairs", "it has no pairs"),
     ("too_many_pairs", "it has too many pairs; split it before this line"),
+    ("other_sheet", "only one sheet is read; hide or delete this one"),
+    ("row_hidden", "this row is hidden or filtered; show or delete it"),
     ("cell_missing", "the person or the account is missing"),
     ("person_not_found", "no directory user who may sign in has this name or address, or several do"),
     ("address_as_subject", "at a provider, `person` is the subject; put email addresses in a column `email`"),

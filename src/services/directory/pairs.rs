@@ -33,7 +33,7 @@ pub struct Pair {
 pub struct PairProblem {
     /// The line; 0: the whole file.
     pub line: u32,
-    /// A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `cell_missing`,
+    /// A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `other_sheet`, `row_hidden`, `cell_missing`,
     /// `address_as_subject`, `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
     pub code: &'static str,
     /// What stands there.
@@ -72,7 +72,7 @@ fn columns(row: &Row) -> Option<(usize, bool, usize)> {
     Some((person, is_email, find(ACCOUNT)?))
 }
 
-/// The pairs of a file, and its problems. Hidden rows are skipped.
+/// The pairs of a file, and its problems. Nothing may be left out unseen, because whoever is gets a second account.
 #[must_use]
 pub fn read(bytes: &[u8]) -> (Vec<Pair>, Vec<PairProblem>) {
     let refused = |line, code, value: &str| (Vec::new(), vec![PairProblem::new(line, code, value)]);
@@ -85,13 +85,13 @@ pub fn read(bytes: &[u8]) -> (Vec<Pair>, Vec<PairProblem>) {
         return refused(first.line, "headings_missing", &first.cells.join(" | "));
     };
     let ((person_at, is_email, account_at), mut pairs, mut problems) = (found, Vec::new(), Vec::new());
-    for row in
-        table.rows[header + 1..].iter().filter(|row| !table.layout.hides_row(row.line) && columns(row) != Some(found))
-    {
+    problems.extend(table.other_sheets.iter().map(|name| PairProblem::new(0, "other_sheet", name)));
+    for row in table.rows[header + 1..].iter().filter(|row| columns(row) != Some(found)) {
         let [person, account] = [person_at, account_at]
             .map(|at| holdfast_base::input::half_width(row.cell(at)).trim().trim_start_matches('@').to_owned());
         match (person.is_empty(), account.is_empty()) {
             (true, true) => {}
+            _ if table.layout.hides_row(row.line) => problems.push(PairProblem::new(row.line, "row_hidden", &person)),
             (false, false) => {
                 let account = if NEW.contains(&&*account.to_lowercase()) { String::new() } else { account };
                 pairs.push(Pair { line: row.line, person, is_email, account });

@@ -2,7 +2,7 @@
 
 mod links;
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use holdfast_archive::model::{Channel, ChannelKind as SourceKind};
@@ -45,8 +45,8 @@ struct Conversations {
     zone: Option<u64>,
     /// The private channels from before this pass, by their names in lower case.
     private: HashMap<String, Vec<u64>>,
-    /// The importing conversations of this source that no channel of the archive has claimed yet.
-    unclaimed: BTreeSet<ChannelId>,
+    /// The importing conversations that no channel of the archive has claimed yet, each with whether it is of this workspace.
+    unclaimed: BTreeMap<ChannelId, bool>,
     /// How many channels of the archive have each key. Two people with one account can have two for one direct message.
     sharers: HashMap<u64, usize>,
 }
@@ -103,8 +103,7 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         }
         pass.target.advance(1)?;
     }
-    let is_newest = pass.is_newest;
-    all.unclaimed.into_iter().filter(|_| is_newest).try_for_each(|id| removals::handle_missing_conversation(pass, id))
+    if pass.is_newest { removals::handle_missing_conversations(pass, all.unclaimed) } else { Ok(()) }
 }
 
 fn import_one(pass: &mut Pass<'_>, all: &mut Conversations, index: usize) -> Result<()> {

@@ -27,8 +27,8 @@ use super::limits::BATCH_RECORDS_MAX;
 use super::run::Pass;
 use super::{Result, keys};
 
-fn key(pass: &Pass<'_>, person: &Person) -> u64 {
-    keys::derive(pass.source, &[b"person", person.id.as_bytes()])
+fn key(pass: &Pass<'_>, id: &str) -> u64 {
+    keys::derive(pass.source, &[b"person", id.as_bytes()])
 }
 
 const fn role(person: &Person) -> Role {
@@ -48,7 +48,13 @@ fn link_of(pass: &Pass<'_>, person: &Person, user: u64, is_created: bool) -> Imp
         email_hash,
         role: role(person) as u32,
         disabled: person.disabled,
+        ..ImportedAccount::default()
     }
+}
+
+/// The link of a username that a person no longer has. Its address proves nothing.
+fn former(link: &ImportedAccount, is_former: bool) -> ImportedAccount {
+    ImportedAccount { email_hash: 0, is_former, revision: 0, ..link.clone() }
 }
 
 pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
@@ -62,10 +68,18 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         (person.disabled || person.kind == PersonKind::Bot, forms::username(&person.username).is_err())
     });
     let mut usernames = HashSet::new();
+    let in_use: HashSet<u64> = people.iter().map(|(person, _)| key(pass, &person.id)).collect();
     for chunk in people.chunks(BATCH_RECORDS_MAX) {
         let mut batch = Vec::new();
         for (person, resolution) in chunk {
             batch.extend(prepare(pass, person, resolution, &mut usernames)?);
+            if let Resolution::Renamed(key, old) = resolution
+                && pass.is_newest
+                && !in_use.contains(key)
+            {
+                pass.require_current_version();
+                batch.push(ImportedPerson { key: *key, link: former(old, true), new: None, email: None });
+            }
         }
         if !batch.is_empty() && !target.is_dry {
             let names = Vec::from_iter(batch.iter().filter_map(|one| Some(one.new.as_ref()?.user.username.clone())));
@@ -77,13 +91,13 @@ pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
         }
         for (person, resolution) in chunk {
             let account = match resolution {
-                Resolution::Linked(link) | Resolution::Renamed(link) => link.user,
+                Resolution::Linked(link) | Resolution::Renamed(_, link) => link.user,
                 Resolution::Matched(user) => *user,
                 Resolution::New if target.is_dry => pass.accounts.len() as u64 + 1,
                 Resolution::New => {
                     target
                         .view()
-                        .row::<ImportedAccount>(Key::ImportedAccount(key(pass, person)))?
+                        .row::<ImportedAccount>(Key::ImportedAccount(key(pass, &person.id)))?
                         .unwrap_or_default()
                         .user
                 }
@@ -117,10 +131,12 @@ fn prepare(
             pass.ledger.people.skip("erased_account", &person.id);
             return Ok(None);
         }
-        Resolution::Renamed(old) if !pass.is_newest => (old.clone(), None),
-        Resolution::Linked(old) | Resolution::Renamed(old) => {
+        Resolution::Renamed(_, old) if !pass.is_newest => (former(old, pass.is_current_version), None),
+        Resolution::Linked(old) | Resolution::Renamed(_, old) => {
             let link = link_of(pass, person, old.user, old.is_created);
-            let is_known = link == *old || link.is_placeholder || !(pass.is_newest || old.is_placeholder);
+            let is_visitor = pass.archive.externals.contains(&person.id) && old.role == Role::Member as u32;
+            let is_same = link == ImportedAccount { revision: 0, ..old.clone() };
+            let is_known = is_same || is_visitor || link.is_placeholder || !(pass.is_newest || old.is_placeholder);
             if is_known && matches!(resolution, Resolution::Linked(_)) {
                 pass.ledger.people.skip("already_imported", &person.id);
                 return Ok(None);
@@ -131,7 +147,7 @@ fn prepare(
         }
     };
     pass.ledger.people.imported += 1;
-    Ok(Some(ImportedPerson { key: key(pass, person), link, new, email }))
+    Ok(Some(ImportedPerson { key: key(pass, &person.id), link, new, email }))
 }
 
 /// The address that replaces the one which an earlier run gave an account for its notifications.

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_core::chat::history::commands::{Action, Correction, Corrections};
 use holdfast_core::chat::history::is_importing;
 use holdfast_core::chat::history::row::{ImportSource, ImportedChannel};
-use holdfast_core::ids::ChannelId;
+use holdfast_core::ids::{ChannelId, UserId};
 use holdfast_core::keys::Key;
-use holdfast_core::rows;
+use holdfast_core::rows::{self, Role};
 use holdfast_core::view::{Direction, ViewExt as _};
 
 use super::limits::{BATCH_BYTES_MAX, BATCH_RECORDS_MAX};
@@ -55,9 +55,9 @@ pub(super) fn handle_missing(pass: &mut Pass<'_>, channel: (ChannelId, &str), me
     Ok(())
 }
 
-/// The importing conversations that earlier runs of this source have made. Version 0.3 did not record the source.
-pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeSet<ChannelId>> {
-    let (view, workspace, mut found) = (pass.target.view(), pass.workspace(), BTreeSet::new());
+/// The importing conversations of earlier runs, each with whether it is of this workspace. Version 0.3 did not record the source.
+pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeMap<ChannelId, bool>> {
+    let (view, workspace, mut found) = (pass.target.view(), pass.workspace(), BTreeMap::new());
     let sources =
         view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
     let is_only_source = sources.iter().all(|(key, _)| *key == Key::ImportSource(pass.source));
@@ -65,20 +65,42 @@ pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeSet<ChannelI
     for (_, link) in view.rows::<ImportedChannel>(all, Direction::Up, usize::MAX)? {
         let id = ChannelId(link.channel);
         let is_own = if link.source == 0 { is_only_source } else { link.source == workspace };
-        found.extend((is_own && is_importing(view, id)?).then_some(id));
+        if is_importing(view, id)? {
+            *found.entry(id).or_default() |= is_own;
+        }
     }
     Ok(found)
 }
 
-/// The same for a conversation that the latest archive lacks altogether. A channel is then closed.
-pub(super) fn handle_missing_conversation(pass: &mut Pass<'_>, id: ChannelId) -> Result<()> {
+/// The same for the conversations that the latest archive lacks altogether. A channel is then closed.
+pub(super) fn handle_missing_conversations(pass: &mut Pass<'_>, missing: BTreeMap<ChannelId, bool>) -> Result<()> {
+    let own = pass.accounts.iter().filter(|(id, _)| !pass.archive.externals.contains(**id));
+    let staff = own.map(|(_, account)| *account).collect();
+    missing.into_iter().try_for_each(|conversation| handle_missing_conversation(pass, conversation, &staff))
+}
+
+fn handle_missing_conversation(
+    pass: &mut Pass<'_>,
+    (id, is_own): (ChannelId, bool),
+    staff: &BTreeSet<u64>,
+) -> Result<()> {
     let Some(row) = pass.target.view().row::<rows::Channel>(Key::Channel(id))? else { return Ok(()) };
     let (messages, authors) = stored(pass, id)?;
+    // Exports keep former staff, so a conversation with strangers may be of another server.
+    let (mut has_staff, mut has_strangers) = (false, false);
+    for author in authors {
+        let role = pass.target.view().row::<rows::User>(Key::User(UserId(author)))?.unwrap_or_default().role();
+        if ![Role::Bot, Role::Guest].contains(&role) {
+            *if staff.contains(&author) { &mut has_staff } else { &mut has_strangers } = true;
+        }
+    }
+    if !is_own && (has_strangers || !has_staff) {
+        return Ok(());
+    }
     // The report names no private conversation that the admin's archive does not.
     let name = if holdfast_core::access::is_open(row.kind()) { row.name.clone() } else { id.to_string() };
     pass.ledger.lose("channel_missing", &name);
-    // Exports keep former staff, so a conversation of strangers is from another server.
-    if !authors.is_empty() && !pass.accounts.values().any(|account| authors.contains(account)) {
+    if !is_own || has_strangers {
         messages.keys().for_each(|_| pass.ledger.lose("missing_uncertain", &name));
         return Ok(());
     }

@@ -73,7 +73,7 @@ impl Pass<'_> {
 
     /// Identifies the workspace. Slack's workspaces share the key of their source.
     pub(super) fn workspace(&self) -> u64 {
-        keys::derive(self.source, &[b"workspace", self.archive.source.as_bytes()])
+        keys::derive(self.source, &[b"workspace", self.archive.source.as_bytes(), self.archive.workspace.as_bytes()])
     }
 
     /// Notes a change that needs command level 7, so that the preview refuses the run without it.

@@ -17,6 +17,11 @@ use super::run::Pass;
 
 /// Logs what differs. Only Holdfast's format has settings.
 pub(super) fn update(pass: &mut Pass<'_>, source: &Channel, destination: &Destination) -> Result<()> {
+    let is_archive =
+        source.archived && destination.row.kind() == ChannelKind::Public && !source.settings.only_managers_add;
+    if is_archive && readers::is_adding_restricted(pass.target.view(), ChannelId(destination.row.id))? {
+        pass.ledger.lose("archive_closed", &source.name);
+    }
     if pass.archive.format != Format::Holdfast || !destination.is_importing || !pass.is_newest {
         return Ok(());
     }

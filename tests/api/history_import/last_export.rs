@@ -96,13 +96,11 @@ async fn what_the_latest_export_lacks_is_reported_and_goes_only_if_it_is_declare
 }
 
 #[tokio::test]
-async fn a_complete_export_brings_back_what_a_wrong_one_deleted_and_one_of_strangers_deletes_nothing() {
+async fn a_complete_export_brings_back_what_a_wrong_one_deleted_and_one_of_other_days_is_refused() {
     let (mut server, _) = Server::start_set_up(Options::plain()).await;
     let recent = two_people().post("hall", plain("ann", 9, "newest"));
     let all = recent.clone().post("hall", plain("bob", 2, "contract"));
     server.import(&all, &[]).await;
-    let other =
-        Mattermost::new().channel("sales", "O").user("cy", &["sales"], json!({})).post("sales", plain("cy", 10, "hi"));
     let later = two_people().post("hall", plain("ann", 10, "only the last day"));
     let job = refused_job(&server.try_import(later.zip().path(), &["--complete"]).await);
     assert_eq!(job["code"], "import_not_complete");
@@ -113,8 +111,6 @@ async fn a_complete_export_brings_back_what_a_wrong_one_deleted_and_one_of_stran
     let ann = server.imported_person("ann").await;
     assert_eq!(ann.bodies(&ann.conversation("hall").await).await, ["contract", "newest"]);
     ann.until_found("contract", &["contract"]).await;
-    server.import(&other, &[]).await;
-    assert_eq!(server.import(&other, &["--complete", "--dry-run"]).await["additions"]["removed_messages"], 0);
     server.stop().await;
 }
 
@@ -145,5 +141,50 @@ async fn a_leavers_username_and_address_bring_the_successor_no_history() {
     let accounts = server.command(&["import", "accounts"]).run().await.stdout;
     assert_eq!(Vec::from_iter(accounts.lines().skip(1)), [r#""ann","ann""#, r#""wei-2","wei""#]);
     assert!(!server.imported_person("wei-2").await.conversations().await.contains_key(""));
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_former_username_opens_nothing_also_for_someone_who_never_wrote() {
+    let with = |name: &str| {
+        let export = Mattermost::new().channel("hall", "O").user("ann", &["hall"], json!({}));
+        let person = json!({"email": "wei@corp.test", "first_name": "Wei", "last_name": "Zhang"});
+        export.user(name, &[], person).direct(&["ann", name], plain("ann", 1, "your salary"))
+    };
+    let last = with("zhang").user("wei", &["hall"], json!({"email": "wei@corp.test", "last_name": "Liu"}));
+    for exports in [vec![with("wei"), with("zhang")], vec![with("wei")]] {
+        let (mut server, _) = Server::start_set_up(Options::plain()).await;
+        let accept = ["--accept", "email", "--accept", "messages"];
+        for export in exports.iter().chain([&last]) {
+            server.import(export, &accept).await;
+        }
+        server.finish_import().await;
+        assert!(server.imported_person("wei").await.conversations().await.contains_key(""));
+        assert!(!server.imported_person("wei-2").await.conversations().await.contains_key(""));
+        server.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn a_complete_export_changes_nothing_of_another_workspace() {
+    let (mut server, _) = Server::start_set_up(Options::plain()).await;
+    let workspace = |team: &str, more: &[Value]| {
+        let ann = json!({"id": "U1", "name": "ann", "team_id": team, "enterprise_user": {"enterprise_id": "E1"}});
+        let files = [
+            ("users.json".to_owned(), json!([&[ann], more].concat())),
+            ("channels.json".to_owned(), json!([{"id": format!("C{team}"), "name": team, "members": ["U1"]}])),
+            (
+                format!("{team}/2016-02-07.json"),
+                json!([slack_message("U1", 1 + u64::from(team == "south"), team, json!({}))]),
+            ),
+        ];
+        zip_of(files.map(|(name, content)| (name, content.to_string())))
+    };
+    server.import_zip(&workspace("north", &[json!({"id": "U2", "name": "bob"})]), &[]).await;
+    let south = workspace("south", &[json!({"id": "U2", "name": "bob", "is_stranger": true})]);
+    server.import_zip(&south, &[]).await;
+    let report = server.import_zip(&south, &["--complete"]).await;
+    assert_eq!(["removed_as_missing", "missing_uncertain"].map(|rule| lost(&report, rule)), [0, 1]);
+    server.imported_person("bob").await;
     server.stop().await;
 }

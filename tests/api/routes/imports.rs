@@ -6,7 +6,8 @@ use super::Who::Admin;
 use super::{Route, route, with_body};
 
 pub(super) fn routes() -> Vec<Route> {
-    let options = json!({"upload": "x", "dry_run": true, "latest": false, "zone": null, "source": "", "accept": [], "accounts": {}, "channels": {}});
+    let options = json!({"upload": "x", "dry_run": true, "latest": false, "zone": null, "source": "", "accept": [], "accounts": {}, "channels": {},
+        "complete": false, "public_teams": null});
     vec![
         route("GET", "/admin/import", Admin),
         with_body("POST", "/admin/import/upload", Admin, json!({"name": "a.zip", "bytes": 1, "fingerprint": "x"})),

@@ -14254,8 +14254,8 @@ export interface components {
         /** @description Why a file or one of its rows cannot be used. */
         PairProblem: {
             /**
-             * @description A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `cell_missing`,
-             *     `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
+             * @description A code of the import of users that begins with `file_`, or `headings_missing`, `no_pairs`, `too_many_pairs`, `other_sheet`, `row_hidden`, `cell_missing`,
+             *     `address_as_subject`, `person_not_found`, `person_twice`, `person_linked`, `user_not_found`, `account_twice`, `account_linked` or `account_not_linkable`.
              */
             code: string;
             /**

@@ -38,6 +38,8 @@ pub(super) struct Directory {
     is_grid: bool,
     /// By the ID of a workspace, or in Enterprise Grid of an organisation.
     homes: BTreeMap<String, Home>,
+    /// In the export of one workspace of an organisation: how many users name each workspace.
+    teams: BTreeMap<String, usize>,
     /// The index of each channel, and its workspace's name.
     workspaces: Vec<(usize, String)>,
 }
@@ -98,6 +100,10 @@ impl Directory {
         self.bots.extend(profile.first_text(&["bot_id"]).map(|bot| (bot.into(), id.clone())));
         if !collector.person_index.contains_key(&id) {
             let organisation = user.object("enterprise_user").first_text(&["enterprise_id"]);
+            if let Some(team) = user.first_text(&["team_id"]).filter(|_| organisation.is_some() && !self.is_grid) {
+                *self.teams.entry(team.into()).or_default() += 1;
+            }
+            collector.externals.extend(user.flag("is_stranger").then(|| id.clone()));
             let home =
                 organisation.or_else(|| user.first_text(&[if self.is_grid { "enterprise_id" } else { "team_id" }]));
             if let Some(home) = home.filter(|_| kind == PersonKind::Member) {
@@ -142,8 +148,10 @@ impl Directory {
         for index in self.homes.iter().filter(|(id, _)| *id != source).flat_map(|(_, home)| &home.people) {
             let person = &mut collector.people[*index];
             person.kind = PersonKind::Guest;
+            collector.externals.insert(person.id.clone());
             collector.ledger.lose("external_user", &person.id);
         }
+        collector.workspace.extend(self.teams.iter().max_by_key(|(_, count)| **count).map(|(team, _)| team.as_str()));
         self.source.clone_from(source);
     }
 

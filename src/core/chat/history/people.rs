@@ -7,6 +7,7 @@ use crate::chat::{Context, Ruled, directories, imports, links, pictures};
 use crate::event::Event;
 use crate::ids::{UserId, earlier_id};
 use crate::keys::Key;
+use crate::machine::has_fifth_rules;
 use crate::refusal::RefusalCode;
 use crate::rows::{self, Role};
 use crate::view::{View as _, ViewExt as _};
@@ -39,7 +40,8 @@ pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportPeople) -> Ruled<()> {
                 links::end_reservations(ctx, &providers, address)?;
             }
         }
-        ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, ..link.clone() })?;
+        let revision = if old.user != 0 && has_fifth_rules(&ctx.changes)? { old.revision + 1 } else { 0 };
+        ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, revision, ..link.clone() })?;
     }
     ctx.id = last_id;
     Ok(())

@@ -38,6 +38,12 @@ pub struct ImportedAccount {
     /// The person cannot sign in.
     #[prost(bool, tag = "6")]
     pub disabled: bool,
+    /// The person now has another username, so only older archives mean them by this one. Level 7.
+    #[prost(bool, tag = "7")]
+    pub is_former: bool,
+    /// Counts the changes, so that other sites keep the latest. Level 7.
+    #[prost(uint32, tag = "8")]
+    pub revision: u32,
 }
 
 /// The conversation that holds a channel of the source.

@@ -6,8 +6,15 @@ use crate::keys::Key;
 use crate::rows::{Reference, Value};
 
 pub(crate) fn rows() -> Vec<(&'static str, Key, Value)> {
-    let account =
-        ImportedAccount { user: 9, is_created: true, is_placeholder: true, email_hash: 7, role: 2, disabled: true };
+    let account = ImportedAccount {
+        user: 9,
+        is_created: true,
+        is_placeholder: true,
+        email_hash: 7,
+        role: 2,
+        disabled: true,
+        ..Default::default()
+    };
     vec![
         ("import_site", Key::ImportSite, Reference { id: 1 }.into()),
         ("importing", Key::Importing(ChannelId(8)), Importing { stays_archived: true, since_ms: 300 }.into()),

@@ -91,7 +91,8 @@ pub(in crate::sites) const SORTS: [Sort; 10] = [
         pack: whole,
         merge: |ledger, name, value| {
             merge_row::<ImportedAccount>(ledger, Key::ImportedAccount(name.id), value, |old, new| {
-                old.user == new.user && old.is_placeholder && !new.is_placeholder
+                let is_filled = old.user == new.user && old.is_placeholder && !new.is_placeholder;
+                new.revision > old.revision || new.revision == old.revision && is_filled
             })
         },
     },

@@ -18,11 +18,17 @@ fn fingerprint(created_ms: u64, text: &str) -> u64 {
     keys::derive(created_ms, &[text.as_bytes()])
 }
 
-/// For each of the `unlinked` people: an earlier run's link to the account that has one of their messages.
-pub(super) fn find(pass: &Pass<'_>, unlinked: &HashSet<&str>) -> Result<HashMap<String, ImportedAccount>> {
+/// For each of the `unlinked` people: the key and row of an earlier run's link to the account that has one of their messages.
+pub(super) fn find(pass: &Pass<'_>, unlinked: &HashSet<&str>) -> Result<HashMap<String, (u64, ImportedAccount)>> {
     let all = Key::ImportedAccount(0)..=Key::ImportedAccount(u64::MAX);
     let links = pass.target.view().rows::<ImportedAccount>(all, Direction::Up, usize::MAX)?;
-    let links: HashMap<u64, _> = links.into_iter().map(|(_, link)| (link.user, link)).collect();
+    let links: HashMap<u64, _> = links
+        .into_iter()
+        .filter_map(|(key, link)| match key {
+            Key::ImportedAccount(key) if !link.is_former => Some((link.user, (key, (*link).clone()))),
+            _ => None,
+        })
+        .collect();
     let mut found = Vec::new();
     if links.is_empty() || unlinked.is_empty() {
         return Ok(HashMap::new());
@@ -43,7 +49,7 @@ pub(super) fn find(pass: &Pass<'_>, unlinked: &HashSet<&str>) -> Result<HashMap<
         pass.target.advance(0)?;
     }
     found.retain(|(sample, ..)| !kept.contains(sample));
-    Ok(found.into_iter().map(|(_, person, user)| (person, (*links[&user]).clone())).collect())
+    Ok(found.into_iter().map(|(_, person, user)| (person, links[&user].clone())).collect())
 }
 
 /// The fingerprints of the newest imported messages of some accounts, each with its account.

@@ -23,8 +23,8 @@ use crate::import::{AccountMatch, MatchDecision, MatchReason, Result};
 pub(super) enum Resolution {
     /// That of an earlier run.
     Linked(ImportedAccount),
-    /// That of an earlier run, in which the person had another username.
-    Renamed(ImportedAccount),
+    /// That of an earlier run, in which the person had another username, with the key of that.
+    Renamed(u64, ImportedAccount),
     /// An existing one. A preview also assumes this of an undecided match.
     Matched(u64),
     New,
@@ -32,7 +32,7 @@ pub(super) enum Resolution {
 
 pub(super) struct Matcher {
     addresses: Addresses,
-    by_messages: HashMap<String, ImportedAccount>,
+    by_messages: HashMap<String, (u64, ImportedAccount)>,
     /// The accounts whose messages are now those of a person with a new username. Whoever has the old one is somebody else.
     renamed: HashSet<u64>,
     /// The accounts that earlier runs gave to people of this archive.
@@ -45,7 +45,28 @@ fn invalid(detail: String) -> ApiError {
 }
 
 fn link(pass: &Pass<'_>, person: &Person) -> Result<Option<Arc<ImportedAccount>>> {
-    Ok(pass.target.view().row(Key::ImportedAccount(key(pass, person)))?)
+    let link = pass.target.view().row::<ImportedAccount>(Key::ImportedAccount(key(pass, &person.id)))?;
+    Ok(link.filter(|link| !link.is_former || !pass.is_newest))
+}
+
+/// The link of a Mattermost user who had an account's username in an earlier run.
+fn link_by_username(pass: &Pass<'_>, account: &User) -> Result<Option<(u64, ImportedAccount)>> {
+    let key = key(pass, &account.username);
+    let link = pass.target.view().row::<ImportedAccount>(Key::ImportedAccount(key))?;
+    let is_own = |link: &Arc<ImportedAccount>| link.user == account.id && !link.is_former;
+    Ok(link.filter(is_own).filter(|_| pass.archive.format == Format::Mattermost).map(|link| (key, (*link).clone())))
+}
+
+/// The links of the accounts whose person has another name in this archive, by the account's name.
+fn by_former_name(pass: &Pass<'_>) -> Result<HashMap<String, (u64, ImportedAccount)>> {
+    let mut found = HashMap::new();
+    for person in &pass.archive.people {
+        let Some(link) = link(pass, person)?.filter(|link| link.is_created) else { continue };
+        let name = user(pass, link.user)?.map(|account| account.display_name.clone());
+        let changed = name.filter(|name| *name != person.display_name);
+        found.extend(changed.map(|name| (name, (key(pass, &person.id), (*link).clone()))));
+    }
+    Ok(found)
 }
 
 fn user(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<User>>> {
@@ -96,8 +117,18 @@ impl Matcher {
                 None => return Err(invalid(format!("The archive has no person {name:?}."))),
             }
         }
-        let by_messages = authors::find(pass, &unlinked)?;
-        let renamed = by_messages.values().map(|link| link.user).collect();
+        let (mut by_messages, mut renamed) = (authors::find(pass, &unlinked)?, HashSet::new());
+        let former_names = if unlinked.is_empty() { HashMap::new() } else { by_former_name(pass)? };
+        for person in pass.archive.people.iter().filter(|person| unlinked.contains(person.id.as_str())) {
+            // Someone who only received messages is recognised by the name.
+            if let Some(found) = former_names.get(&person.display_name) {
+                by_messages.entry(person.id.clone()).or_insert_with(|| found.clone());
+            }
+            let Some((_, link)) = by_messages.get(&person.id) else { continue };
+            let is_rejected = choice(pass, person)?
+                .is_some_and(|choice| !matches!(choice, Choice::Account(chosen) if chosen.id == link.user));
+            renamed.extend((!is_rejected).then_some(link.user));
+        }
         Ok(Self { addresses: Addresses::read(pass.target.view())?, by_messages, renamed, linked })
     }
 
@@ -109,13 +140,13 @@ impl Matcher {
             return Ok(Resolution::Linked(ImportedAccount { user, ..ImportedAccount::default() }));
         }
         let (link, choice) = (link(pass, person)?, choice(pass, person)?);
+        let link = link.filter(|link| !self.is_anothers(person, link.user));
         let suggestion = match &link {
             Some(link) if is_name_reused(person, link) => {
                 user(pass, link.user)?.map(|user| (user, MatchReason::DifferentEmail))
             }
-            Some(link) if self.renamed.contains(&link.user) && pass.archive.format == Format::Mattermost => None,
             Some(link) => return keep(person, link, choice.as_ref()),
-            None => match (self.suggest(pass, person)?, self.by_messages.get(&person.id)) {
+            None => match (self.suggest(pass, person)?, self.by_messages.get(&person.id).map(|(_, link)| link)) {
                 (found, Some(author)) if found.as_ref().is_none_or(|(user, _)| user.id != author.user) => {
                     user(pass, author.user)?.map(|user| (user, MatchReason::Messages))
                 }
@@ -156,16 +187,27 @@ impl Matcher {
         Ok(match link {
             _ if decision == MatchDecision::Rejected => Resolution::New,
             Some(link) if link.user == account.id => Resolution::Linked((*link).clone()),
-            _ => match self.by_messages.get(&person.id).filter(|author| author.user == account.id) {
-                Some(author) => Resolution::Renamed(author.clone()),
-                None => Resolution::Matched(account.id),
-            },
+            _ => {
+                let author = self.by_messages.get(&person.id).filter(|(_, link)| link.user == account.id).cloned();
+                let namesake = link_by_username(pass, &account)?.filter(|_| !self.linked.contains(&account.id));
+                author
+                    .or(namesake)
+                    .map_or(Resolution::Matched(account.id), |(key, link)| Resolution::Renamed(key, link))
+            }
         })
+    }
+
+    /// Whether an account is that of another person, who has a new username.
+    fn is_anothers(&self, person: &Person, account: u64) -> bool {
+        self.renamed.contains(&account) && self.by_messages.get(&person.id).is_none_or(|(_, own)| own.user != account)
     }
 
     fn suggest(&self, pass: &Pass<'_>, person: &Person) -> Result<Option<(Arc<User>, MatchReason)>> {
         let view = pass.target.view();
-        let is_available = |account: &User| Ok(!self.linked.contains(&account.id) && fits(pass, person, account)?);
+        let is_available = |account: &User| {
+            let is_taken = self.linked.contains(&account.id) || self.is_anothers(person, account.id);
+            Ok(!is_taken && fits(pass, person, account)?)
+        };
         let is_anonymous = pass.archive.placeholders.contains(&person.id) || person.kind == PersonKind::Bot;
         let address = if is_anonymous { 0 } else { address_hash(&person.email) };
         let namesake = pass.target.app.names.find(view, &person.username)?;
