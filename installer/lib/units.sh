@@ -53,6 +53,10 @@ binary_in() ( # binary_in COMMAND
 unit_command() { unit_lines "$unit" | sed -n 's/^\[Service\]ExecStart=//p' | tail -n 1; }
 
 check_unit_command() {
+  # The package of 0.3.0 does not remove what a later one wrote.
+  leftover=$extra/20-data-directory.conf
+  ! grep -qs '^ExecStart=/usr/bin/holdfast ' "$leftover" ||
+    fail "$leftover is left from a package, and would start its binary. Delete it, and try again" "$leftover 是软件包遗留的文件，会启动软件包的程序。请删除它后重试"
   [ -f "$unit" ] && [ -n "$(unit_command)" ] && [ -z "$(binary_in "$(unit_command)")" ] || return 0
   fail "ExecStart= in $unit does not name the Holdfast binary, so it may not start the new version. Name the binary there. A start script of your own belongs in a drop-in (systemctl ${user_mode:+--user }edit holdfast), and must run $lib/current/bin/holdfast" \
     "$unit 的 ExecStart= 中没有磐信的程序，可能无法启动新版本。请在其中写明该程序。您自己的启动脚本请放到 drop-in 文件中（systemctl ${user_mode:+--user }edit holdfast），并让它运行 $lib/current/bin/holdfast"
