@@ -216,7 +216,7 @@ step("they find an archived channel, and read it", async () => {
   await chat.getByLabel(en.browse.archived).check();
   await sees("launch-2019", chat.getByRole("dialog"));
   await look(chat, "archived");
-  await chat.getByRole("dialog").getByRole("button", { name: en.browse.join }).click();
+  await chat.getByRole("dialog").getByText("launch-2019").click();
   await message("The plan of the launch").waitFor();
   await sees(en.chat.archived, chat);
 });

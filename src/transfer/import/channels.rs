@@ -45,8 +45,8 @@ struct Conversations {
     zone: Option<u64>,
     /// The private channels from before this pass, by their names in lower case.
     private: HashMap<String, Vec<u64>>,
-    /// The importing conversations that no channel of the archive has claimed yet, each with whether it is of this workspace.
-    unclaimed: BTreeMap<ChannelId, bool>,
+    /// The importing conversations that no channel of the archive has claimed yet.
+    unclaimed: BTreeMap<ChannelId, removals::Origin>,
     /// How many channels of the archive have each key. Two people with one account can have two for one direct message.
     sharers: HashMap<u64, usize>,
 }

@@ -54,7 +54,7 @@ fn link_of(pass: &Pass<'_>, person: &Person, user: u64, is_created: bool) -> Imp
 
 /// The link of a username that a person no longer has. Its address proves nothing.
 fn former(link: &ImportedAccount, is_former: bool) -> ImportedAccount {
-    ImportedAccount { email_hash: 0, is_former, revision: 0, ..link.clone() }
+    ImportedAccount { email_hash: 0, is_former, revision: 0, is_reused: false, ..link.clone() }
 }
 
 pub(super) fn import(pass: &mut Pass<'_>) -> Result<()> {
@@ -135,7 +135,7 @@ fn prepare(
         Resolution::Linked(old) | Resolution::Renamed(_, old) => {
             let link = link_of(pass, person, old.user, old.is_created);
             let is_visitor = pass.archive.externals.contains(&person.id) && old.role == Role::Member as u32;
-            let is_same = link == ImportedAccount { revision: 0, ..old.clone() };
+            let is_same = link == ImportedAccount { revision: 0, is_reused: false, ..old.clone() };
             let is_known = is_same || is_visitor || link.is_placeholder || !(pass.is_newest || old.is_placeholder);
             if is_known && matches!(resolution, Resolution::Linked(_)) {
                 pass.ledger.people.skip("already_imported", &person.id);

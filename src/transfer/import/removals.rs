@@ -55,8 +55,18 @@ pub(super) fn handle_missing(pass: &mut Pass<'_>, channel: (ChannelId, &str), me
     Ok(())
 }
 
-/// The importing conversations of earlier runs, each with whether it is of this workspace. Version 0.3 did not record the source.
-pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeMap<ChannelId, bool>> {
+/// Which workspace a conversation was imported from.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Origin {
+    #[default]
+    Other,
+    /// Version 0.3 did not record it, but there is only this source.
+    Unrecorded,
+    Own,
+}
+
+/// The importing conversations of earlier runs.
+pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeMap<ChannelId, Origin>> {
     let (view, workspace, mut found) = (pass.target.view(), pass.workspace(), BTreeMap::new());
     let sources =
         view.rows::<ImportSource>(Key::ImportSource(0)..=Key::ImportSource(u64::MAX), Direction::Up, usize::MAX)?;
@@ -64,16 +74,21 @@ pub(super) fn earlier_conversations(pass: &Pass<'_>) -> Result<BTreeMap<ChannelI
     let all = Key::ImportedChannel(0)..=Key::ImportedChannel(u64::MAX);
     for (_, link) in view.rows::<ImportedChannel>(all, Direction::Up, usize::MAX)? {
         let id = ChannelId(link.channel);
-        let is_own = if link.source == 0 { is_only_source } else { link.source == workspace };
+        let origin = match link.source {
+            0 if is_only_source => Origin::Unrecorded,
+            source if source == workspace => Origin::Own,
+            _ => Origin::Other,
+        };
         if is_importing(view, id)? {
-            *found.entry(id).or_default() |= is_own;
+            let known: &mut Origin = found.entry(id).or_default();
+            *known = origin.max(*known);
         }
     }
     Ok(found)
 }
 
 /// The same for the conversations that the latest archive lacks altogether. A channel is then closed.
-pub(super) fn handle_missing_conversations(pass: &mut Pass<'_>, missing: BTreeMap<ChannelId, bool>) -> Result<()> {
+pub(super) fn handle_missing_conversations(pass: &mut Pass<'_>, missing: BTreeMap<ChannelId, Origin>) -> Result<()> {
     let own = pass.accounts.iter().filter(|(id, _)| !pass.archive.externals.contains(**id));
     let staff = own.map(|(_, account)| *account).collect();
     missing.into_iter().try_for_each(|conversation| handle_missing_conversation(pass, conversation, &staff))
@@ -81,26 +96,26 @@ pub(super) fn handle_missing_conversations(pass: &mut Pass<'_>, missing: BTreeMa
 
 fn handle_missing_conversation(
     pass: &mut Pass<'_>,
-    (id, is_own): (ChannelId, bool),
+    (id, origin): (ChannelId, Origin),
     staff: &BTreeSet<u64>,
 ) -> Result<()> {
     let Some(row) = pass.target.view().row::<rows::Channel>(Key::Channel(id))? else { return Ok(()) };
     let (messages, authors) = stored(pass, id)?;
     // Exports keep former staff, so a conversation with strangers may be of another server.
     let (mut has_staff, mut has_strangers) = (false, false);
-    for author in authors {
+    for author in authors.into_iter().chain(row.direct.iter().copied()) {
         let role = pass.target.view().row::<rows::User>(Key::User(UserId(author)))?.unwrap_or_default().role();
         if ![Role::Bot, Role::Guest].contains(&role) {
             *if staff.contains(&author) { &mut has_staff } else { &mut has_strangers } = true;
         }
     }
-    if !is_own && (has_strangers || !has_staff) {
+    if origin == Origin::Other && (has_strangers || !has_staff) {
         return Ok(());
     }
     // The report names no private conversation that the admin's archive does not.
     let name = if holdfast_core::access::is_open(row.kind()) { row.name.clone() } else { id.to_string() };
     pass.ledger.lose("channel_missing", &name);
-    if !is_own || has_strangers {
+    if origin == Origin::Other || has_strangers && (origin == Origin::Unrecorded || !has_staff) {
         messages.keys().for_each(|_| pass.ledger.lose("missing_uncertain", &name));
         return Ok(());
     }

@@ -151,13 +151,18 @@ async fn a_former_username_opens_nothing_also_for_someone_who_never_wrote() {
         let person = json!({"email": "wei@corp.test", "first_name": "Wei", "last_name": "Zhang"});
         export.user(name, &[], person).direct(&["ann", name], plain("ann", 1, "your salary"))
     };
-    let last = with("zhang").user("wei", &["hall"], json!({"email": "wei@corp.test", "last_name": "Liu"}));
+    let last = with("zhang")
+        .user("wei", &["hall"], json!({"email": "wei@corp.test", "last_name": "Liu"}))
+        .post("hall", plain("wei", 5, "hello"));
     for exports in [vec![with("wei"), with("zhang")], vec![with("wei")]] {
         let (mut server, _) = Server::start_set_up(Options::plain()).await;
         let accept = ["--accept", "email", "--accept", "messages"];
         for export in exports.iter().chain([&last]) {
             server.import(export, &accept).await;
         }
+        let older = server.try_import(with("wei").zip().path(), &[]).await;
+        assert!(older.expect(1).stderr.contains("import_invalid_match"), "{older:?}");
+        server.import(&with("wei"), &["--match", "wei=wei"]).await;
         server.finish_import().await;
         assert!(server.imported_person("wei").await.conversations().await.contains_key(""));
         assert!(!server.imported_person("wei-2").await.conversations().await.contains_key(""));
@@ -186,5 +191,20 @@ async fn a_complete_export_changes_nothing_of_another_workspace() {
     let report = server.import_zip(&south, &["--complete"]).await;
     assert_eq!(["removed_as_missing", "missing_uncertain"].map(|rule| lost(&report, rule)), [0, 1]);
     server.imported_person("bob").await;
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_newcomer_with_a_colleagues_former_name_is_no_match_and_a_deleted_author_keeps_no_channel() {
+    let (mut server, _) = Server::start_set_up(Options::plain()).await;
+    let with = |name: &str| {
+        let export = Mattermost::new().user("wei", &["hall"], json!({"first_name": name, "last_name": ""}));
+        export.post("hall", plain("wei", 9, "hello"))
+    };
+    let first = with("Wei").channel("old", "O").user("gone", &["old"], json!({}));
+    server.import(&first.post("old", plain("gone", 1, "one")).post("old", plain("wei", 2, "two")), &[]).await;
+    let last = with("Wei (Sales)").user("new", &["hall"], json!({"first_name": "Wei", "last_name": ""}));
+    let report = server.import(&last, &["--complete"]).await;
+    assert_eq!((&report["account_matches"], lost(&report, "removed_as_missing")), (&json!([]), 2));
     server.stop().await;
 }

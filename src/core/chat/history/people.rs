@@ -41,7 +41,8 @@ pub(super) fn import(ctx: &mut Context<'_>, batch: &ImportPeople) -> Ruled<()> {
             }
         }
         let revision = if old.user != 0 && has_fifth_rules(&ctx.changes)? { old.revision + 1 } else { 0 };
-        ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, revision, ..link.clone() })?;
+        let is_reused = old.is_reused || revision > 0 && old.user != user;
+        ctx.changes.put(Key::ImportedAccount(*key), ImportedAccount { user, revision, is_reused, ..link.clone() })?;
     }
     ctx.id = last_id;
     Ok(())

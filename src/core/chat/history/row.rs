@@ -44,6 +44,9 @@ pub struct ImportedAccount {
     /// Counts the changes, so that other sites keep the latest. Level 7.
     #[prost(uint32, tag = "8")]
     pub revision: u32,
+    /// The username was another person's in an earlier run. Level 7.
+    #[prost(bool, tag = "9")]
+    pub is_reused: bool,
 }
 
 /// The conversation that holds a channel of the source.

@@ -57,18 +57,6 @@ fn link_by_username(pass: &Pass<'_>, account: &User) -> Result<Option<(u64, Impo
     Ok(link.filter(is_own).filter(|_| pass.archive.format == Format::Mattermost).map(|link| (key, (*link).clone())))
 }
 
-/// The links of the accounts whose person has another name in this archive, by the account's name.
-fn by_former_name(pass: &Pass<'_>) -> Result<HashMap<String, (u64, ImportedAccount)>> {
-    let mut found = HashMap::new();
-    for person in &pass.archive.people {
-        let Some(link) = link(pass, person)?.filter(|link| link.is_created) else { continue };
-        let name = user(pass, link.user)?.map(|account| account.display_name.clone());
-        let changed = name.filter(|name| *name != person.display_name);
-        found.extend(changed.map(|name| (name, (key(pass, &person.id), (*link).clone()))));
-    }
-    Ok(found)
-}
-
 fn user(pass: &Pass<'_>, id: u64) -> Result<Option<Arc<User>>> {
     Ok(pass.target.view().row(Key::User(UserId(id)))?)
 }
@@ -98,11 +86,11 @@ fn fits(pass: &Pass<'_>, person: &Person, account: &User) -> std::result::Result
 
 impl Matcher {
     pub(super) fn new(pass: &Pass<'_>) -> Result<Self> {
-        let (mut linked, mut names) = (HashSet::new(), HashMap::<&str, usize>::new());
+        let (mut linked, mut names) = (HashMap::new(), HashMap::<&str, usize>::new());
         let mut unlinked = HashSet::new();
         for person in &pass.archive.people {
             match link(pass, person)?.filter(|link| !is_name_reused(person, link)) {
-                Some(link) => linked.extend([link.user]),
+                Some(link) => linked.extend([(person.id.as_str(), link.user)]),
                 None => unlinked.extend((pass.archive.format == Format::Mattermost).then_some(person.id.as_str())),
             }
             *names.entry(&person.username).or_default() += 1;
@@ -117,19 +105,19 @@ impl Matcher {
                 None => return Err(invalid(format!("The archive has no person {name:?}."))),
             }
         }
-        let (mut by_messages, mut renamed) = (authors::find(pass, &unlinked)?, HashSet::new());
-        let former_names = if unlinked.is_empty() { HashMap::new() } else { by_former_name(pass)? };
+        let (by_messages, mut renamed) = (authors::find(pass, &linked, &unlinked)?, HashSet::new());
         for person in pass.archive.people.iter().filter(|person| unlinked.contains(person.id.as_str())) {
-            // Someone who only received messages is recognised by the name.
-            if let Some(found) = former_names.get(&person.display_name) {
-                by_messages.entry(person.id.clone()).or_insert_with(|| found.clone());
-            }
             let Some((_, link)) = by_messages.get(&person.id) else { continue };
             let is_rejected = choice(pass, person)?
                 .is_some_and(|choice| !matches!(choice, Choice::Account(chosen) if chosen.id == link.user));
             renamed.extend((!is_rejected).then_some(link.user));
         }
-        Ok(Self { addresses: Addresses::read(pass.target.view())?, by_messages, renamed, linked })
+        Ok(Self {
+            addresses: Addresses::read(pass.target.view())?,
+            by_messages,
+            renamed,
+            linked: linked.into_values().collect(),
+        })
     }
 
     pub(super) fn resolve(&self, pass: &mut Pass<'_>, person: &Person) -> Result<Resolution> {
@@ -140,6 +128,18 @@ impl Matcher {
             return Ok(Resolution::Linked(ImportedAccount { user, ..ImportedAccount::default() }));
         }
         let (link, choice) = (link(pass, person)?, choice(pass, person)?);
+        if !pass.is_newest && link.as_ref().is_some_and(|link| link.is_reused) {
+            // The link is that of the username's present holder, and must stay so.
+            return match choice {
+                Some(Choice::Account(account)) => {
+                    Ok(Resolution::Linked(ImportedAccount { user: account.id, ..ImportedAccount::default() }))
+                }
+                _ => Err(invalid(format!(
+                    "The username {:?} has passed to another person, and this archive is older. Match it to an account manually.",
+                    person.username
+                ))),
+            };
+        }
         let link = link.filter(|link| !self.is_anothers(person, link.user));
         let suggestion = match &link {
             Some(link) if is_name_reused(person, link) => {

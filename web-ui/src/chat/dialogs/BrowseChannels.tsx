@@ -1,5 +1,5 @@
 // Public channels that one may join or open, with search and paging.
-import { Button, Checkbox } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { keepPreviousData, useInfiniteQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -45,7 +45,10 @@ export default function BrowseChannels() {
           {t("common.more")}
         </Button>
       ) : null}
-      <Checkbox label={t("browse.archived")} checked={archived} onChange={() => setArchived(!archived)} />
+      <label className="hf-check">
+        <input type="checkbox" checked={archived} onChange={() => setArchived(!archived)} />
+        {t("browse.archived")}
+      </label>
     </div>
   );
 }
