@@ -23,7 +23,8 @@ Examples:
   holdfast directory example active_directory > corp.toml     then edit it
   holdfast directory test corp.toml --ca ca.cer --password-stdin < secret
   holdfast directory add corp.toml --ca ca.cer --password-stdin < secret
-  holdfast directory link Corp --by-email --dry-run")]
+  holdfast directory link Corp --by-email --dry-run
+  holdfast directory link Corp --by-name --dry-run")]
 pub struct DirectoryArgs {
     #[command(subcommand)]
     command: DirectoryCommand,
