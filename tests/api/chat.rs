@@ -246,11 +246,11 @@ async fn public_channels_are_found_joined_and_left() {
     assert_eq!(member.api.get(&format!("/channels/{id}")).await.expect(200)["member"]["notify"], "muted");
     member.api.delete(&own).await.expect(204);
     member.api.delete(&own).await.refused(404, "user_not_found");
-    // Archived: read-only and no longer found.
+    // Archived: read-only, and listed only on request.
     let archived = owner.api.patch(&format!("/channels/{id}"), 1, json!({"archived": true})).await.expect(200);
     assert_eq!(archived["archived"], true);
     owner.api.post(&messages, json!({"client_id": client_id(), "body": "x"})).await.refused(409, "channel_archived");
-    member.api.put(&own, json!({})).await.refused(409, "channel_archived");
+    member.api.put(&own, json!({})).await.expect(200);
     assert_eq!(member.api.get("/channels/browse").await.expect(200)["items"], json!([]));
     assert_eq!(owner.history(id).await.len(), 1, "what was said stays readable");
     server.stop().await;

@@ -129,16 +129,7 @@ impl Matcher {
         }
         let (link, choice) = (link(pass, person)?, choice(pass, person)?);
         if !pass.is_newest && link.as_ref().is_some_and(|link| link.is_reused) {
-            // The link is that of the username's present holder, and must stay so.
-            return match choice {
-                Some(Choice::Account(account)) => {
-                    Ok(Resolution::Linked(ImportedAccount { user: account.id, ..ImportedAccount::default() }))
-                }
-                _ => Err(invalid(format!(
-                    "The username {:?} has passed to another person, and this archive is older. Match it to an account manually.",
-                    person.username
-                ))),
-            };
+            return former_holder(person, choice);
         }
         let link = link.filter(|link| !self.is_anothers(person, link.user));
         let suggestion = match &link {
@@ -267,4 +258,17 @@ fn keep(person: &Person, link: &ImportedAccount, choice: Option<&Choice>) -> Res
         )));
     }
     Ok(Resolution::Linked(link.clone()))
+}
+
+/// The person of an older archive whose username has passed on. The link is that of the present holder, and must stay so.
+fn former_holder(person: &Person, choice: Option<Choice>) -> Result<Resolution> {
+    match choice {
+        Some(Choice::Account(account)) => {
+            Ok(Resolution::Linked(ImportedAccount { user: account.id, ..ImportedAccount::default() }))
+        }
+        _ => Err(invalid(format!(
+            "The username {:?} has passed to another person, and this archive is older. Match it to an account manually.",
+            person.username
+        ))),
+    }
 }
