@@ -94,7 +94,7 @@ adopt_data() {
     [ -d "$noted" ] ||
       fail "$DATA_NOTE names the data directory $noted, which does not exist. Mount it, or delete that file for a new server, and install again." \
         "$DATA_NOTE 所指的数据目录 $noted 不存在。请挂载它；如需全新的服务器，请删除该文件。然后重新安装。"
-    [ "$noted" -ef "$DEFAULT_DATA" ] || [ ! -e "$DEFAULT_DATA/node.toml" ] ||
+    [ "$(readlink -f "$noted")" = "$(readlink -f "$DEFAULT_DATA")" ] || [ ! -e "$DEFAULT_DATA/node.toml" ] ||
       fail "$DEFAULT_DATA has data, but $DATA_NOTE names $noted. Delete that file to use the first, or move the first away to use the second, and install again." \
         "$DEFAULT_DATA 中有数据，但 $DATA_NOTE 指向 $noted。要使用前者，请删除该文件；要使用后者，请移走前者。然后重新安装。"
     mode=serve
