@@ -8,7 +8,7 @@ import { FAILURES } from "../assistants/scripted-model.mjs";
 import { connectModel, createAssistant } from "../assistants/setup.mjs";
 import { activate, admin, button, chooseAction, citation, hasDraft, inLanguage, isPhone, lei } from "./assistants-setup.mjs";
 import { isIndexed, look, lookAndAudit, model, olivia, page, post, shows, step, t, until } from "./assistants-setup.mjs";
-import { fill } from "./browser.mjs";
+import { fill, openTools } from "./browser.mjs";
 import { composer, row, write } from "./intranet.mjs";
 import { URL_BASE, ask, call } from "./people.mjs";
 
@@ -197,6 +197,7 @@ step("a translation appears under its message, and that of a draft can be undone
   await shows(row(page, original), translated);
 
   await composer(page).fill(translated);
+  await openTools(page);
   await activate(button(page, t.assistant.translate_draft));
   (await model.next()).answer(original);
   await hasDraft(original);
@@ -204,6 +205,7 @@ step("a translation appears under its message, and that of a draft can be undone
   await activate(button(page, t.assistant.undo));
   await hasDraft(translated);
 
+  await openTools(page);
   await activate(button(page, t.assistant.translate_draft));
   await composer(page).fill("Typed in the meantime");
   (await model.next()).answer(original);
