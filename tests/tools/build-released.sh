@@ -17,17 +17,6 @@ grep -q '^\[workspace' "$tree/Cargo.toml" || echo '[workspace]' >>"$tree/Cargo.t
 # The current profile optimises fewer crates than those of earlier releases.
 sed -n '/^\[profile\.dev\]/,/^\[profile\.release\]/{/^\[profile\.release\]/!p}' Cargo.toml >"$tree/profile.toml"
 sed -i '/^\[profile\./,${/^\[workspace\]/!d}' "$tree/Cargo.toml"
-# Start with copies of the dependencies that are already compiled here. Cargo uses those whose version and features are the same.
-target=${CARGO_TARGET_DIR:-target}
-for folder in debug x86_64-unknown-linux-gnu/debug; do
-  [ -d "$target/$folder/deps" ] || continue
-  mkdir -p "$tree/target/$folder"
-  (cd "$target/$folder" && find .fingerprint build deps -mindepth 1 -maxdepth 1 ! -name '*holdfast*' \
-    \( -type d -o -name 'lib*' -o -name '*.d' \) -exec cp -a --reflink=auto --parents -t "$tree/target/$folder" {} +)
-done
-# The selection of `make dev`, which gives the same features.
-selection=(--bin holdfast)
-[ ! -e "$tree/tests/tidy/Cargo.toml" ] || selection+=(--workspace --test tidy)
-CARGO_INCREMENTAL=0 cargo build --locked "${selection[@]}" --manifest-path "$tree/Cargo.toml" --config "$tree/profile.toml" --target-dir "$tree/target"
+CARGO_INCREMENTAL=0 cargo build --locked --bin holdfast --manifest-path "$tree/Cargo.toml" --config "$tree/profile.toml" --target-dir "$tree/target"
 mv "$tree/target/x86_64-unknown-linux-gnu/debug/holdfast" "$2"
 rm -rf "$tree"
