@@ -7,19 +7,21 @@ import { serviceWorker } from "./scripts/service-worker.ts";
 /** For `npm run dev`: the server that answers while the pages come from here. */
 const server = process.env.HOLDFAST_URL ?? "https://127.0.0.1:8443";
 
-/** What the sign-in page is made of. */
-const BASE = [
-  /node_modules\/(react|react-dom|scheduler|i18next|react-i18next|html-parse-stringify|void-elements|get-nonce|clsx)\//,
-  /@mantine\/core\/esm\/(core\/(Box|MantineProvider|factory|styles-api|InlineStyles)|components\/(ActionIcon|Button|Input|InputBase|Loader|PasswordInput|TextInput|UnstyledButton))\//,
-  /src\/(i18n\/index|api\/(calls|client|errors|nodes|session)|ui\/(failure|feedback|error-text|icons|choices|theme|later)|embed\/mode|entry\/load|login\/(LoginPage|Frame|fields|CertificateHelp))\.tsx?$/,
+const ENTRIES = /(index\.html|src\/(main\.tsx|offline\/worker\.ts))$/;
+
+/** What the chat shares with the console and the setup page, each with its dependencies. Those pages must not need the rest of the chat. */
+const SHARED = [
+  /@mantine\/core\/esm\/components\/(Drawer\/Drawer|Menu\/Menu|Modal\/Modal|Popover\/Popover|Tooltip\/Tooltip)\.mjs$/,
+  /@mantine\/hooks\/esm\/use-(debounced-value|window-event)\//,
+  /@tanstack\/react-query\/.*\/(QueryClientProvider|useInfiniteQuery|useQuery)\.js$/,
+  /@tanstack\/query-core\/.*\/queryClient\.js$/,
+  /@tanstack\/react-router\/.*\/(link|route|router|RouterProvider|useNavigate|useRouterState)\.js$/,
+  /src\/(chat\/(ime|keys|notices\/popups)|client-id|embed\/parent|i18n\/format|ui\/(Avatar|Confirm|focus|fresh-page|kept)|voice\/name|voice-calls\/list)\.tsx?$/,
 ];
 
 /** Small parts that pages of the console share. The console's frame must import none of them: the two chunks would form a cycle. */
 const CONSOLE_UI =
   /src\/admin\/(words|ui\/(Page|Table|State|When|TypedConfirm|SearchField|FileCopy|file-copy)|screens\/(system\/(Silent|machines|calls)|security\/Print|people\/(some|roles|calls|parts)))\.tsx?$/;
-
-/** Small modules of the chat's first load that later parts use too. They import nothing but BASE, and would each be a file. */
-const CHAT_BASICS = /src\/(client-id|i18n\/format|ui\/kept|voice\/name)\.ts$/;
 
 // The server embeds `dist`, adds the CSP nonce to the pages and compresses; nothing here may need the network.
 export default defineConfig({
@@ -34,13 +36,16 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     manifest: true,
-    // What every page needs is one file: several small ones compress worse.
+    // The first load is a few large files: small ones compress worse, and each costs a request.
     rollupOptions: {
       output: {
         codeSplitting: {
           groups: [
-            { name: "base", test: (id) => BASE.some((part) => part.test(id)) },
-            { name: "chat-basics", test: CHAT_BASICS, includeDependenciesRecursively: false },
+            { name: "base", tags: ["$initial"], test: (id) => !ENTRIES.test(id) },
+            { name: "shared", test: (id) => SHARED.some((part) => part.test(id)) },
+            // A file of its own, which is applied after the chat's other styles.
+            { name: "chat-base", test: /src\/ui\/chat-base\.css$/ },
+            { name: "chat", test: /src\/chat\/ChatApp\.tsx$/ },
             // Without its dependencies, which the chat loads too.
             { name: "console-ui", test: CONSOLE_UI, includeDependenciesRecursively: false },
           ],

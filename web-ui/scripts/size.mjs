@@ -7,6 +7,8 @@ import { gzipSync } from "node:zlib";
 const DIST = new URL("../dist/", import.meta.url).pathname;
 const manifest = JSON.parse(readFileSync(join(DIST, ".vite/manifest.json"), "utf8"));
 
+const CHAT = Object.keys(manifest).find((key) => manifest[key].name === "chat");
+
 /** All files that the given modules load at once, by kind. */
 function closure(entries) {
   const files = { js: new Set(), css: new Set() };
@@ -35,7 +37,7 @@ const texts = (part) => ["en", "zh-CN"].map((locale) => `src/i18n/locales/${loca
 const worst = (entries, parts) =>
   Math.max(...[0, 1].map((language) => gzip(closure([...entries, ...parts.map((part) => texts(part)[language])]).js)));
 const login = worst(["index.html"], [""]);
-const chat = worst(["index.html", "src/chat/ChatApp.tsx"], ["", ".chat", ".search"]);
+const chat = worst(["index.html", CHAT], ["", ".chat"]);
 const SCREENS =
   "overview/Overview pair/Pair sites/Sites feed/Feed assistants/Assistants backups/Backups people/People people/Channels phones/Reach directories/Directories security/Security security/Audit system/Logs system/Jobs system/Files system/Settings system/Support";
 const screens = SCREENS.split(" ").map((name) => `src/admin/screens/${name}.tsx`);
@@ -58,7 +60,7 @@ const TEXTS = [
   ".system",
 ];
 // All of the console, beyond what the chat has loaded: what is used by both is loaded once.
-const shared = closure(["index.html", "src/chat/ChatApp.tsx"]).js;
+const shared = closure(["index.html", CHAT]).js;
 const beyond = Math.max(
   ...["en", "zh-CN"].map((locale) => {
     const parts = TEXTS.map((part) => `src/i18n/locales/${locale}${part}.json`);
@@ -66,11 +68,15 @@ const beyond = Math.max(
     return gzip([...all].filter((file) => !shared.has(file)));
   }),
 );
-const css = gzip(closure(["index.html", "src/chat/ChatApp.tsx"]).css);
+const css = gzip(closure(["index.html", CHAT]).css);
+// What such a page shares with the chat belongs in `SHARED` of vite.config.ts.
+const otherPages = Object.keys(manifest).filter((key) => /^src\/(admin|login|factor|entry)\//.test(key));
+const withChat = otherPages.filter((key) => closure([key]).js.has(manifest[CHAT].file));
 
 const rows = [
   ["login JS, gzip KiB", login, 160],
-  ["chat first load JS, gzip KiB", chat, 400],
+  ["chat first load JS, gzip KiB", chat, 348],
+  ["other pages that load the chat", withChat.length, 0],
   ["console beyond it, gzip KiB", beyond, 370],
   ["chat CSS, gzip KiB", css, 28],
   ["embed.js, plain KB", bytes(join(DIST, "sdk/embed.js")) / 1000, 8],

@@ -18,7 +18,7 @@ import { followNewVersion } from "./ui/new-version";
 import { Overlay } from "./ui/overlay";
 import { resolveVariables, theme } from "./ui/theme";
 
-const loadChat = async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat"), needTexts("search")]))[0];
+const loadChat = async () => (await Promise.all([import("./chat/ChatApp"), needTexts("chat")]))[0];
 const Chat = lazy(loadChat);
 /** Only the chat moves between sites. The console manages the site that it was loaded from. */
 const watchSites = async () => (await loadChat()).watchSites();

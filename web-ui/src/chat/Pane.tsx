@@ -5,7 +5,7 @@ import { useWindowEvent } from "@mantine/hooks";
 import { type KeyboardEvent, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { useInbox } from "../inbox/load";
-import { Search } from "../search/Search";
+import { Search } from "../search/load";
 import { Icon } from "../ui/icons";
 import { isTyping, keyIn } from "./keys";
 import { useNav } from "./nav";

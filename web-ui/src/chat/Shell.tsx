@@ -6,7 +6,7 @@ import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import { useCompanion } from "../desktop/companion";
 import { useFind } from "../search/find";
-import { Trail } from "../search/Trail";
+import { useSearch } from "../search/load";
 import { heldSites } from "../sites/load";
 import { RehearsalBanner } from "../ui/RehearsalBanner";
 import { CallArea } from "../voice-calls/entries";
@@ -30,6 +30,7 @@ export function Shell() {
   const path = useRouterState({ select: (state) => state.location.pathname });
   const { q, dialog, pane } = useView();
   const nav = usePage();
+  const [search] = useSearch();
   const { narrow } = nav;
   const sites = heldSites();
   useBadges();
@@ -68,7 +69,7 @@ export function Shell() {
           <CallArea />
           <LinkBanner />
           {sites ? <sites.SiteNotices /> : null}
-          {q && !dialog ? <Trail question={q} /> : null}
+          {q && !dialog && search ? <search.Trail question={q} /> : null}
           <Outlet />
           {narrow && path === "/directory" ? <BottomBar current="directory" /> : null}
         </div>

@@ -6,7 +6,7 @@ export const PARTS = import.meta.glob([
   "../{buttons,exports,highlight,planned,polls,screenshot,sidebar,slash,staff,threads,voice,webhooks,writing}/index.ts",
   "../files/{lists,preview}/index.ts",
   "../slash/held.ts",
-  "../{inbox,unsaved}/index.ts",
+  "../{inbox,search,unsaved}/index.ts",
   "../custom-emoji/{index.ts,Manage.tsx}",
   "../voice-calls/index.ts",
   "../chat/{Aspects,Begin}.tsx",

@@ -1,5 +1,4 @@
-// The dialogs that the address can open. The search is in the first load; the others load when they are first needed, and what
-// is typed meanwhile is kept for them.
+// The dialogs that the address can open. They load when they are first needed, and what is typed meanwhile is kept for them.
 
 import { Modal } from "@mantine/core";
 import { type ComponentType, useLayoutEffect, useRef, useState } from "react";
@@ -11,7 +10,7 @@ import { Moderation } from "../../moderation/dialog";
 import { useModeration } from "../../moderation/load";
 import { OwnStatus } from "../../people/dialog";
 import { usePeople } from "../../people/load";
-import { Search } from "../../search/Search";
+import { Search } from "../../search/load";
 import { Followed } from "../../threads/lists";
 import { useEarlyClick } from "../../ui/later";
 import { lazyPart } from "../../ui/part";
