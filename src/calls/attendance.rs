@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_core::ids::UserId;
 use holdfast_core::voice_calls::commands::Action;
+use holdfast_core::voice_calls::row::Meeting;
 
 use crate::choices::Choices;
 use crate::limits::{EMPTY_MAX, PLACE_KEPT, PRESENCE_KEPT, RINGING, STARTER_AWAITED};
@@ -26,9 +27,10 @@ pub(crate) struct Attendance {
 
 impl Attendance {
     /// This node hosts the call. If that is new, everyone who has `joined` may be on the way here.
-    /// `listed` are those whom the log has as present; it is empty if the log does not say.
-    pub(crate) fn host(&mut self, joined: impl FnOnce() -> Vec<UserId>, listed: &[u64], now: Instant) {
+    /// `logged` lists nobody as present if the log does not say.
+    pub(crate) fn host(&mut self, joined: impl FnOnce() -> Vec<UserId>, logged: &Meeting, now: Instant) {
         if self.hosted.is_none() {
+            let listed = &logged.present;
             let away = Vec::from_iter(joined().into_iter().filter(|user| !self.present.contains(user)));
             let awaited = away.iter().map(|user| (*user, now)).collect();
             let gone = away.into_iter().filter(|user| !listed.is_empty() && !listed.contains(&user.0)).collect();
@@ -36,6 +38,7 @@ impl Attendance {
                 hosted: Some(now),
                 awaited,
                 gone,
+                choices: Choices::from_log(&logged.rejoins),
                 present: std::mem::take(&mut self.present),
                 ..Self::default()
             };
@@ -53,7 +56,7 @@ impl Attendance {
 
     /// Whether a user had left at an earlier node, perhaps by hanging up on another device. No page may bring them back by itself.
     pub(crate) fn has_left_earlier(&self, user: UserId) -> bool {
-        self.gone.contains(&user) && !self.choices.has_joined(user)
+        self.gone.contains(&user) && !self.choices.has_joined_here(user)
     }
 
     /// Those who are in the call, or may return to it by themselves.
@@ -96,6 +99,12 @@ impl Attendance {
         arrival.or_else(|| listed.iter().copied().find(|user| !is_expected(UserId(*user))).map(Action::Depart))
     }
 
+    /// The next change that brings the logged terms of rejoining up to date.
+    pub(crate) fn correct_rejoins(&self, logged: &Meeting) -> Option<Action> {
+        let mut current = logged.present.iter().filter_map(|user| self.choices.terms(UserId(*user)));
+        current.find(|terms| !logged.rejoins.contains(terms)).map(Action::SetRejoin)
+    }
+
     /// Whether a starter who has never joined may still be connecting.
     pub(crate) fn awaits_starter(&self, now: Instant) -> bool {
         self.hosted.is_none_or(|since| now < since + STARTER_AWAITED)
@@ -112,7 +121,7 @@ mod tests {
 
     fn call(joined: &[u64], present: &[u64], now: Instant) -> Attendance {
         let mut attendance = Attendance::default();
-        attendance.host(|| joined.iter().copied().map(UserId).collect(), &[], now);
+        attendance.host(|| joined.iter().copied().map(UserId).collect(), &Meeting::default(), now);
         present.iter().for_each(|user| attendance.arrive(UserId(*user)));
         attendance
     }
@@ -143,7 +152,11 @@ mod tests {
     #[test]
     fn a_new_node_knows_who_had_left() {
         let mut attendance = Attendance::default();
-        attendance.host(|| vec![UserId(1), UserId(2)], &[1], Instant::now());
+        attendance.host(
+            || vec![UserId(1), UserId(2)],
+            &Meeting { present: vec![1], ..Meeting::default() },
+            Instant::now(),
+        );
         assert_eq!([1, 2, 3].map(|user| attendance.has_left_earlier(UserId(user))), [false, true, false]);
         assert!(!call(&[1, 2], &[], Instant::now()).has_left_earlier(UserId(2)));
     }

@@ -1,8 +1,10 @@
-//! What outlasts a participant's connection at the hosting node: their device, their mute, and what the host has turned off.
+//! What outlasts a participant's connection: their device, their mute, and what the host has turned off. The log passes the device and
+//! the host's orders on to the next hosting node.
 
 use std::collections::HashMap;
 
 use holdfast_core::ids::UserId;
+use holdfast_core::voice_calls::row::{RejoinTerms, device_hash};
 use holdfast_sfu::Sending;
 
 /// What was turned off for a participant whose page has not confirmed it yet.
@@ -16,9 +18,9 @@ pub(crate) struct Orders {
 
 #[derive(Default)]
 struct Participant {
-    /// Of the last join. `None`: the user has been in the call only at an earlier node.
-    device: Option<String>,
-    /// What that page has said last.
+    /// The hash of the last join's. `None`: the user has been in the call only at an earlier node, and the log does not say.
+    device: Option<u64>,
+    /// What that page has said last at this node.
     said: Option<Sending>,
     orders: Orders,
 }
@@ -27,13 +29,27 @@ struct Participant {
 pub(crate) struct Choices(HashMap<UserId, Participant>);
 
 impl Choices {
-    /// Whether the user has joined on another device since, also if they have hung up there.
-    pub(crate) fn is_displaced(&self, user: UserId, device: &str) -> bool {
-        self.0.get(&user).and_then(|one| one.device.as_deref()).is_some_and(|last| last != device)
+    pub(crate) fn from_log(logged: &[RejoinTerms]) -> Self {
+        let participant = |&RejoinTerms { user, device, mute, stop_screen, is_replaced }| {
+            (UserId(user), Participant { device, said: None, orders: Orders { mute, stop_screen, is_replaced } })
+        };
+        Self(logged.iter().map(participant).collect())
     }
 
-    pub(crate) fn has_joined(&self, user: UserId) -> bool {
-        self.0.get(&user).is_some_and(|one| one.device.is_some())
+    /// What the log should have for a user. It omits orders that have found nothing to turn off.
+    pub(crate) fn terms(&self, user: UserId) -> Option<RejoinTerms> {
+        let Participant { device, said, orders } = self.0.get(&user)?;
+        let Orders { mute, stop_screen, is_replaced } = said.map_or(*orders, |said| orders.effective(said));
+        Some(RejoinTerms { user: user.0, device: *device, mute, stop_screen, is_replaced: is_replaced && stop_screen })
+    }
+
+    /// Whether the user has joined on another device since, also if they have hung up there.
+    pub(crate) fn is_displaced(&self, user: UserId, device: &str) -> bool {
+        self.0.get(&user).and_then(|one| one.device).is_some_and(|last| last != device_hash(device))
+    }
+
+    pub(crate) fn has_joined_here(&self, user: UserId) -> bool {
+        self.0.get(&user).is_some_and(|one| one.said.is_some())
     }
 
     pub(crate) fn was_muted(&self, user: UserId) -> bool {
@@ -51,12 +67,11 @@ impl Choices {
 
     /// What a join has to turn off. A join by hand is a new choice, so only an automatic one obeys earlier orders.
     pub(crate) fn due(&self, user: UserId, rejoin: bool, sending: Sending) -> Orders {
-        let orders = self.0.get(&user).filter(|_| rejoin).map(|one| one.orders).unwrap_or_default();
-        Orders { mute: orders.mute && !sending.muted, stop_screen: orders.stop_screen && sending.screen, ..orders }
+        self.0.get(&user).filter(|_| rejoin).map(|one| one.orders.effective(sending)).unwrap_or_default()
     }
 
-    pub(crate) fn join(&mut self, user: UserId, device: String, said: Sending, orders: Orders) {
-        self.0.insert(user, Participant { device: Some(device), said: Some(said), orders });
+    pub(crate) fn join(&mut self, user: UserId, device: &str, said: Sending, orders: Orders) {
+        self.0.insert(user, Participant { device: Some(device_hash(device)), said: Some(said), orders });
     }
 
     /// Notes what a page says, and returns what it may send. An order holds until the page has said that the device is off.
@@ -76,6 +91,11 @@ impl Choices {
 }
 
 impl Orders {
+    /// Those that turn something off.
+    const fn effective(self, sending: Sending) -> Self {
+        Self { mute: self.mute && !sending.muted, stop_screen: self.stop_screen && sending.screen, ..self }
+    }
+
     pub(crate) const fn apply(self, sending: Sending) -> Sending {
         Sending { muted: sending.muted || self.mute, screen: sending.screen && !self.stop_screen, ..sending }
     }
@@ -93,7 +113,7 @@ mod tests {
     #[test]
     fn an_order_outlasts_a_lost_connection_until_the_page_confirms_it() {
         let mut choices = Choices::default();
-        choices.join(USER, "laptop".into(), LIVE, Orders::default());
+        choices.join(USER, "laptop", LIVE, Orders::default());
         choices.order(USER, BOTH);
         assert_eq!(choices.follow(USER, LIVE), OFF, "that message has crossed the order");
         assert_eq!([true, false].map(|rejoin| choices.due(USER, rejoin, LIVE)), [BOTH, Orders::default()]);
@@ -104,10 +124,24 @@ mod tests {
     }
 
     #[test]
+    fn the_next_node_has_the_device_and_the_unconfirmed_orders() {
+        let mut choices = Choices::default();
+        choices.join(USER, "phone", LIVE, Orders::default());
+        choices.order(USER, BOTH);
+        let terms = choices.terms(USER).unwrap();
+        let next = Choices::from_log(&[terms]);
+        assert!(next.is_displaced(USER, "laptop") && !next.is_displaced(USER, "phone") && !next.has_joined_here(USER));
+        assert_eq!((next.due(USER, true, LIVE), next.terms(USER)), (BOTH, Some(terms)));
+        choices.follow(USER, OFF);
+        choices.order(USER, BOTH);
+        assert_eq!(choices.terms(USER), Some(RejoinTerms { mute: false, stop_screen: false, ..terms }));
+    }
+
+    #[test]
     fn a_replaced_screen_does_not_return() {
         let (mut choices, other) = (Choices::default(), UserId(2));
-        choices.join(USER, "laptop".into(), LIVE, Orders::default());
-        choices.join(other, "desk".into(), OFF, Orders::default());
+        choices.join(USER, "laptop", LIVE, Orders::default());
+        choices.join(other, "desk", OFF, Orders::default());
         assert_eq!([LIVE, OFF].map(|sending| choices.follow(other, sending)), [LIVE, OFF]);
         assert_eq!(choices.due(USER, true, LIVE), Orders { mute: false, stop_screen: true, is_replaced: true });
     }
@@ -116,7 +150,7 @@ mod tests {
     fn the_last_device_and_its_mute_are_kept() {
         let mut choices = Choices::default();
         assert!(!choices.is_displaced(USER, "laptop") && !choices.was_muted(USER));
-        choices.join(USER, "phone".into(), OFF, Orders::default());
+        choices.join(USER, "phone", OFF, Orders::default());
         assert!(
             choices.is_displaced(USER, "laptop") && !choices.is_displaced(USER, "phone") && choices.was_muted(USER)
         );

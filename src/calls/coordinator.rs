@@ -132,14 +132,16 @@ impl Calls {
             attendance.stop_hosting();
             return Ok(None);
         }
-        attendance.host(|| call.record(view).unwrap_or_default().joined, &call.meeting.present, now);
+        attendance.host(|| call.record(view).unwrap_or_default().joined, &call.meeting, now);
         let empty_ms = if !self.is_enabled() {
             Some(0)
         } else if attendance.is_over(call.is_direct(view).unwrap_or(false), now) {
             attendance.since_last_departure().map(|time| time.as_millis() as u64)
         } else if !has_fifth_rules(view)? {
             return Ok(None);
-        } else if let Some(change) = attendance.correct(&call.meeting.present, now) {
+        } else if let Some(change) =
+            attendance.correct(&call.meeting.present, now).or_else(|| attendance.correct_rejoins(&call.meeting))
+        {
             return Ok(Some(change));
         } else {
             return Ok(next_host(view, call, attendance.awaits_starter(now))?.map(|user| Action::Appoint(user.0)));

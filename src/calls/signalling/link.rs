@@ -215,7 +215,7 @@ impl<'a> Link<'a> {
         let (is_returning, due, keeps_mute) = {
             let (mut all, now) = (self.calls.attendance.lock(), Instant::now());
             let attendance = all.entry(call.id).or_default();
-            attendance.host(|| joined, &call.meeting.present, now);
+            attendance.host(|| joined, &call.meeting, now);
             if rejoin && attendance.has_left_earlier(user) {
                 return Err(ApiError::new(
                     StatusCode::CONFLICT,
@@ -238,7 +238,7 @@ impl<'a> Link<'a> {
         self.media.join(join).await.map_err(media_error)?;
         self.calls.attendance.lock().entry(call.id).or_default().arrive(user);
         self.joined = Some((call.id, user));
-        self.with_attendance(|attendance, _| attendance.choices.join(user, own_device, said, orders));
+        self.with_attendance(|attendance, _| attendance.choices.join(user, &own_device, said, orders));
         if orders.mute {
             self.socket.send(Notice::Muted { kept: keeps_mute }).await?;
         }

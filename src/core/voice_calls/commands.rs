@@ -1,6 +1,6 @@
 //! The command for calls. A call starts with an ordinary `SendMessage`: see [`super::start_command`].
 
-use super::row::CallSettings;
+use super::row::{CallSettings, RejoinTerms};
 use crate::command::Command;
 use crate::command::facts::{Facts, Late, facts};
 use crate::ids::{ChannelId, MessageId};
@@ -15,11 +15,11 @@ pub struct VoiceCallCommand {
     #[prost(fixed64, tag = "2")]
     pub call: u64,
     /// What to do.
-    #[prost(oneof = "Action", tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14")]
+    #[prost(oneof = "Action", tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15")]
     pub action: Option<Action>,
 }
 
-/// What a [`VoiceCallCommand`] does. Only a node proposes `Move`, `End`, `Arrive` and `Depart`.
+/// What a [`VoiceCallCommand`] does. Only a node proposes `Move`, `End`, `Arrive`, `Depart` and `SetRejoin`.
 #[derive(Clone, Copy, PartialEq, prost::Oneof)]
 pub enum Action {
     /// Replace the settings of the given version.
@@ -58,6 +58,9 @@ pub enum Action {
     /// End it for all.
     #[prost(message, tag = "14")]
     Close(()),
+    /// Replace the terms of a participant who is present.
+    #[prost(message, tag = "15")]
+    SetRejoin(RejoinTerms),
 }
 
 /// A call's next host.
@@ -107,7 +110,14 @@ impl VoiceCallCommand {
                 participants_max: _,
                 allow_apps: _,
             })) => Late::Overruled("the call settings of the active node apply"),
-            Some(Action::Arrive(_) | Action::Depart(_) | Action::Appoint(_) | Action::Ring(_) | Action::Close(())) => {
+            Some(
+                Action::Arrive(_)
+                | Action::Depart(_)
+                | Action::Appoint(_)
+                | Action::Ring(_)
+                | Action::Close(())
+                | Action::SetRejoin(RejoinTerms { user: _, device: _, mute: _, stop_screen: _, is_replaced: _ }),
+            ) => {
                 return facts("voice_call", 7, Late::Gone);
             }
             None

@@ -50,7 +50,17 @@ pub(super) fn run(ctx: &mut Context<'_>, (channel, id): (ChannelId, MessageId), 
             row.present.push(user);
             row.ringing.retain(|ring| ring.user != user);
         }
-        (Action::Depart(user), None) => row.present.retain(|other| *other != user),
+        (Action::Depart(user), None) => {
+            row.present.retain(|other| *other != user);
+            row.rejoins.retain(|terms| terms.user != user);
+        }
+        // Clients see nothing of it.
+        (Action::SetRejoin(new), None) => {
+            row.rejoins.retain(|terms| terms.user != new.user);
+            row.rejoins.extend(row.present.contains(&new.user).then_some(new));
+            ctx.changes.put(call.meeting_key(), row)?;
+            return Ok(());
+        }
         _ => return Err(RefusalCode::Forbidden.into()),
     }
     update(ctx, &call, row)

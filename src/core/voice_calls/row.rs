@@ -60,6 +60,35 @@ pub struct Meeting {
     /// The members whom a participant has rung lately, and who have not answered.
     #[prost(message, repeated, tag = "3")]
     pub ringing: Vec<Ring>,
+    /// For those who are present.
+    #[prost(message, repeated, tag = "4")]
+    pub rejoins: Vec<RejoinTerms>,
+}
+
+/// What applies when a participant's page rejoins by itself, also at another node or after a restart.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct RejoinTerms {
+    /// The participant.
+    #[prost(fixed64, tag = "1")]
+    pub user: u64,
+    /// The [`device_hash`] of their last join. No other device may rejoin.
+    #[prost(fixed64, optional, tag = "2")]
+    pub device: Option<u64>,
+    /// The host has muted them, and their page has not confirmed it.
+    #[prost(bool, tag = "3")]
+    pub mute: bool,
+    /// The same for stopping their screen.
+    #[prost(bool, tag = "4")]
+    pub stop_screen: bool,
+    /// The reason for that is another's screen.
+    #[prost(bool, tag = "5")]
+    pub is_replaced: bool,
+}
+
+/// A fixed-size ID for the device name that a page has chosen.
+#[must_use]
+pub fn device_hash(device: &str) -> u64 {
+    u64::from_le_bytes(blake3::hash(device.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default())
 }
 
 /// A participant's request that a member join.

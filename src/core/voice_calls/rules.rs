@@ -74,7 +74,12 @@ pub(crate) fn run(ctx: &mut Context<'_>, command: &VoiceCallCommand) -> Ruled<Re
             remove(ctx, &call, UserId(target))?;
         }
         Action::Dismiss(()) => dismiss(ctx, channel, id)?,
-        action @ (Action::Arrive(_) | Action::Depart(_) | Action::Appoint(_) | Action::Ring(_) | Action::Close(())) => {
+        action @ (Action::Arrive(_)
+        | Action::Depart(_)
+        | Action::Appoint(_)
+        | Action::Ring(_)
+        | Action::Close(())
+        | Action::SetRejoin(_)) => {
             meeting::run(ctx, (channel, id), action)?;
         }
         _ if !ctx.actor.is_system() => return Err(RefusalCode::Forbidden.into()),

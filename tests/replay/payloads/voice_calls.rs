@@ -3,7 +3,7 @@
 use holdfast::core::command::Command;
 use holdfast::core::ids::{ChannelId, MessageId};
 use holdfast::core::voice_calls::commands::{Action, EndCall, MoveCall};
-use holdfast::core::voice_calls::row::CallSettings;
+use holdfast::core::voice_calls::row::{CallSettings, RejoinTerms};
 
 /// Turns calls on.
 pub(crate) fn sample() -> Command {
@@ -11,7 +11,8 @@ pub(crate) fn sample() -> Command {
 }
 
 /// The other actions, with their names in the fixture.
-pub(super) fn actions(id: u64) -> [(&'static str, Command); 11] {
+pub(super) fn actions(id: u64) -> [(&'static str, Command); 12] {
+    let terms = RejoinTerms { user: id, device: Some(3), mute: true, stop_screen: true, is_replaced: true };
     [
         ("voice_call_join", Action::Join(())),
         ("voice_call_decline", Action::Decline(())),
@@ -24,6 +25,7 @@ pub(super) fn actions(id: u64) -> [(&'static str, Command); 11] {
         ("voice_call_appoint", Action::Appoint(id)),
         ("voice_call_ring", Action::Ring(id)),
         ("voice_call_close", Action::Close(())),
+        ("voice_call_set_rejoin", Action::SetRejoin(terms)),
     ]
     .map(|(name, action)| (name, action.on(ChannelId(id), MessageId(id + 1))))
 }

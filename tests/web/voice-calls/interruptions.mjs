@@ -153,6 +153,51 @@ step("what happens while a page is cut off holds when it returns: the host's mut
   await olivia.control("leave");
 });
 
+step("the host's mute and the last device outlast a restart, and an order during one is given again", async () => {
+  const { channel: room } = await ask(olivia.token, "POST", "/channels", { kind: "private", name: "restart", member_ids: [li.user.id] });
+  await Promise.all([olivia, li].map(({ page }) => page.goto(`${server.url}/c/${room.id}`)));
+  await olivia.start();
+  await li.join();
+  await olivia.press(fill(en.calls.stage, { number: 2 }));
+  await allHear([olivia, li]);
+  const isMutedByHost = async () => {
+    await li.reads(zh.calls.errors.muted_by_moderator);
+    await allHear([olivia, li], [olivia]);
+    await li.control("unmute");
+    await allHear([olivia, li]);
+  };
+  await server.kill();
+  await olivia.control("mute_all");
+  await server.serve();
+  await isMutedByHost();
+
+  const position = async () => (await ask(olivia.token, "GET", "/channels")).pos;
+  const before = await position();
+  let restore = branch.drop("to all");
+  await olivia.control("mute_all");
+  await until("the order in the log", async () => (await position()) !== before);
+  await server.kill();
+  await server.serve();
+  restore();
+  await isMutedByHost();
+
+  const phone = new Caller({ token: li.token, locale: li.locale, name: li.name, hertz: li.hertz });
+  await phone.open(office, server, room);
+  restore = branch.drop("to all");
+  await phone.join();
+  await phone.hears(olivia);
+  const restoreOffice = office.drop("to all");
+  await server.kill();
+  await server.serve();
+  restore();
+  await li.reads(zh.calls.errors.joined_elsewhere);
+  await li.hasReleasedDevices();
+  restoreOffice();
+  await olivia.hears(phone);
+  await Promise.all([phone, olivia].map((one) => one.control("leave")));
+  await phone.page.context().close();
+});
+
 step("the caller of a group learns that everyone has declined", async () => {
   const { channel: group } = await ask(olivia.token, "POST", "/channels/group", { user_ids: [marc.user.id, li.user.id] });
   await olivia.page.goto(`${server.url}/c/${group.id}`);

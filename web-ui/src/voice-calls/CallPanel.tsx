@@ -71,11 +71,16 @@ function SwitchQuestion() {
   );
 }
 
-function OtherTabNotice({ call: { isMuted } }: { call: TabCall }) {
+const titleKey = ({ isMuted, isShowing }: Omit<TabCall, "channelId">) =>
+  isMuted ? (isShowing ? "calls.title.showing" : "calls.title.muted") : "calls.title.live";
+
+function OtherTabNotice({ call }: { call: TabCall }) {
   const { t } = useTranslation();
-  useTitleSign("call", t(isMuted ? "calls.title.muted" : "calls.title.live"));
+  const { isMuted, isShowing } = call;
+  useTitleSign("call", t(titleKey(call)));
+  const microphone = t(isMuted ? "calls.other_tab.muted" : "calls.other_tab.live");
   return (
-    <Notice text={t(isMuted ? "calls.other_tab.muted" : "calls.other_tab.live")} isCalm>
+    <Notice text={isShowing ? `${microphone} ${t("calls.other_tab.showing")}` : microphone} isCalm>
       {isMuted ? null : (
         <Button size="compact-sm" variant="default" onClick={muteOtherTab}>
           {t("calls.mute")}
@@ -117,10 +122,10 @@ function OwnCall({ session }: { session: CallSession }) {
   const names = useNames();
   const entry = useEntry(session.channelId);
   const meId = useLive((state) => state.me.id);
-  const { status, participants, isExpanded, muted, hostId, leavesMs } = session.state.use();
+  const { status, participants, isExpanded, muted, camera, screen, hostId, leavesMs } = session.state.use();
   const own = participants.find(({ user_id }) => user_id === meId);
   const maySend = own?.may_send;
-  useTitleSign("call", t(leavesMs ? "calls.title.alone" : muted ? "calls.title.muted" : "calls.title.live"));
+  useTitleSign("call", t(leavesMs ? "calls.title.alone" : titleKey({ isMuted: muted, isShowing: camera || screen })));
   useEffect(() => {
     if (maySend !== undefined) session.setMaySend(maySend);
   }, [session, maySend]);

@@ -17,6 +17,7 @@ import { directPeer, isAmongPeople } from "../store/state";
 import { CopyButton, ErrorNote } from "../ui/feedback";
 import { Icon } from "./icons";
 import { callLink } from "./JoinDialog";
+import { findCall } from "./list";
 import { ringMember, startCall } from "./requests";
 import type { CallSession } from "./session";
 
@@ -64,7 +65,7 @@ function Invite({ session, entry, leads }: Props & { leads: boolean }) {
       <RingMembers session={session} entry={entry} />
       <small className="hf-dim">{t("calls.invite.ring_hint")}</small>
       {isEmbedded ? null : (
-        <div className="hf-row">
+        <div className="hf-row vc-invite-row">
           <CopyButton text={callLink(entry.channel.id)} label={t("calls.link.copy")} />
           {isAmongPeople(entry) && leads && hasCompany ? (
             <Button variant="default" size="sm" onClick={() => setAdding(true)}>
@@ -137,7 +138,11 @@ function AddPerson({ session, entry }: Props) {
     if (!chosen) return;
     const { id: meId } = store.get().me;
     // Of a group only those in the call come along, or one who was removed from it would be back.
-    const inCall = session.state.get().participants.map(({ user_id }) => user_id);
+    const { participants, call } = session.state.get();
+    // The list also has those who are reconnecting.
+    const inCall = [
+      ...new Set([...participants.map(({ user_id }) => user_id), ...(findCall(call?.id ?? "")?.present ?? [])]),
+    ];
     const others = entry.channel.kind === "direct" ? [directPeer(entry, meId)] : inCall.filter((id) => id !== meId);
     const group = await calls.openGroup([...others, chosen.id]);
     store.apply((state) => putEntry(putUsers(state, [chosen]), group));

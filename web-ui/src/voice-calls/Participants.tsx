@@ -72,7 +72,7 @@ export function Participants({
             icon="microphone"
             look="quiet"
             label={t("calls.mute_name", { name })}
-            onClick={() => session.send({ type: "mute", user_id: id })}
+            onClick={() => session.order({ type: "mute", user_id: id })}
           />
         ) : null}
         {hasActions && hostId && participant.screen ? (
@@ -80,7 +80,7 @@ export function Participants({
             icon="screen"
             look="quiet"
             label={t("calls.stop_screen_name", { name })}
-            onClick={() => session.send({ type: "stop_screen", user_id: id })}
+            onClick={() => session.order({ type: "stop_screen", user_id: id })}
           />
         ) : null}
         {hasActions && hostId && id !== hostId && participant.may_send ? (

@@ -109,7 +109,7 @@ function HostButtons({ session }: { session: CallSession }) {
         size="compact-sm"
         variant="default"
         leftSection={<Icon name="microphone_off" size={15} />}
-        onClick={() => session.send({ type: "mute_others" })}
+        onClick={() => session.order({ type: "mute_others" })}
       >
         {t("calls.mute_all")}
       </Button>

@@ -44,7 +44,8 @@ function publish(): void {
   const session = currentSession.get();
   joinedChannel.put(session?.channelId ?? null);
   joinedCallId.put(session?.state.get().call?.id);
-  announceCall(session && { channelId: session.channelId, isMuted: session.state.get().muted });
+  const { muted = true, camera, screen } = session?.state.get() ?? {};
+  announceCall(session && { channelId: session.channelId, isMuted: muted, isShowing: Boolean(camera || screen) });
 }
 
 function setSession(session: CallSession | null): void {

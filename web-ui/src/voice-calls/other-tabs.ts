@@ -8,6 +8,8 @@ const EXPIRY_MS = 3 * REPEAT_MS;
 export interface TabCall {
   channelId: string;
   isMuted: boolean;
+  /** The camera or the screen is on. */
+  isShowing?: boolean;
 }
 
 type Note = { type: "state"; call: TabCall | null } | { type: "ask" | "mute" };
@@ -27,7 +29,8 @@ export const announceEntry = (channelId: string): void => entries?.postMessage(c
 export const muteOtherTab = (): void => post({ type: "mute" });
 
 export function announceCall(call: TabCall | null): void {
-  if (call?.channelId === own?.channelId && call?.isMuted === own?.isMuted) return;
+  if (call?.channelId === own?.channelId && call?.isMuted === own?.isMuted && call?.isShowing === own?.isShowing)
+    return;
   own = call;
   const tell = () => post({ type: "state", call });
   tell();

@@ -30,6 +30,9 @@ const RING_MS = 45_000;
 const TRANSFER_ATTEMPTS = 10;
 const TRANSFER_PAUSE_MS = 500;
 
+/** An order has arrived if its link was still alive so long afterwards. */
+const ORDER_ARRIVED_MS = 1_000;
+
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Without `call`, the conversation's call is started. Without `isMuted`, that depends on its size. */
@@ -69,6 +72,8 @@ export class CallSession {
   private rejoinsUntilMs = 0;
   /** Who was in the call before the last rejoin. Their video is not new when they return. */
   private rejoining: Participant[] = [];
+  /** The host's orders, which are given again if their link was lost just then. */
+  private orders: { frame: ClientFrame; link: Link | null | undefined; sentMs: number }[] = [];
   private aloneChecks = 0;
   private hasJoined = false;
   /** The next join is to another conversation's call, which the user may have been in on another page. */
@@ -176,6 +181,12 @@ export class CallSession {
     this.failover?.joined?.send(frame);
   }
 
+  /** Mutes others, or stops their screen. */
+  order(frame: ClientFrame): void {
+    this.orders.push({ frame, link: this.failover?.joined, sentMs: performance.now() });
+    this.send(frame);
+  }
+
   update(change: Partial<SessionState>): void {
     this.state.put({ ...this.state.get(), ...change });
   }
@@ -206,6 +217,8 @@ export class CallSession {
       keep_mute: !this.isMuteSettled,
       ...this.sending(),
     });
+    for (const earlier of this.orders.splice(0))
+      if ((earlier.link?.heardMs ?? 0) < earlier.sentMs + ORDER_ARRIVED_MS) this.order(earlier.frame);
     if (performance.now() > this.rejoinsUntilMs) this.rejoining = this.state.get().participants;
     if (this.hasJoined) this.rejoinsUntilMs = performance.now() + REJOIN_MS;
     this.hasJoined = true;
@@ -366,6 +379,7 @@ export class CallSession {
     this.send({ type: "leave" });
     this.failover?.stop();
     this.site = site;
+    this.orders = [];
     this.aloneChecks = 0;
     this.update({ call });
     rememberMute(call.id, this.capture.isMuted);
