@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::restore::restore;
 use crate::support::backup::back_up;
 use crate::support::people::client_id;
-use crate::support::{Options, Server};
+use crate::support::{Call, Options, Server};
 
 #[tokio::test]
 async fn a_press_waits_for_its_bot_and_is_completed_once() {
@@ -201,5 +201,17 @@ async fn buttons_for_named_people_wait_for_them_until_one_has_decided() {
     boss.press(&each, json!({})).await.expect(200);
     bot.complete(&bot.presses().await[0], json!({})).await.expect(204);
     assert_eq!(waiting().await, [0, 1, 0]);
+
+    // Muting silences a mention, but not buttons that wait.
+    for person in [&boss, &owner] {
+        let mute = Call::new("PATCH", &format!("/api/v1/channels/{channel}/membership"));
+        person.api.send(mute.json(&json!({"notify": "muted"}))).await.expect(200);
+    }
+    let mut page = crate::support::Ws::page(&boss.api).await;
+    clerk.say(&channel, &format!("@{} please", boss.username)).await;
+    bot.offer(&channel, json!({"user_ids": [boss.id]})).await;
+    assert_eq!(page.event("notification").await["notification"]["reason"], "press");
+    assert_eq!(waiting().await, [1, 1, 0]);
+    assert_eq!(boss.api.get("/notifications").await.expect(200)["items"].as_array().unwrap().len(), 1);
     server.stop().await;
 }

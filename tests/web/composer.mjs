@@ -300,6 +300,26 @@ step("a text above the limit is sent as a file", async () => {
   assert.equal(await place.field(page).inputValue(), "");
 });
 
+step("pasted text is sent as a file as it was copied", async () => {
+  const place = await newPlace("channel", "script");
+  await place.open(page);
+  await button(page, en.composer.format).waitFor();
+  const parts = [100, 400].map((count) => `-- it\`s for @all\n${"UPDATE orders SET paid = 1 WHERE id = @id;\n".repeat(count)}`);
+  for (const text of parts) {
+    await place.field(page).evaluate((field, text) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", text);
+      field.focus();
+      const isLeft = field.dispatchEvent(new ClipboardEvent("paste", { bubbles: true, cancelable: true, clipboardData }));
+      if (isLeft) document.execCommand("insertText", false, text);
+    }, text);
+  }
+  assert.ok((await place.field(page).inputValue()).includes("`@id`"), "the first part alone would mention nobody");
+  await button(page, en.writing.long_send).click();
+  const { seq, files } = await sent(place, "");
+  assert.equal(await (await call(olivia.token, "GET", `/channels/${place.id}/messages/${seq}/files/${files[0].id}`)).text(), parts.join(""));
+});
+
 step("on a phone, a refused message says why, gives back its text and file, and is deleted after a question", async () => {
   const place = await newPlace("channel", "交接");
   await place.say(olivia.token, "请把交接说明发在这里。");

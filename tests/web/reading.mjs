@@ -183,6 +183,24 @@ test("answering at once leaves a mention further down unread", async () => {
   await until("the mention is read", async () => (await readSeq(place)) >= seq);
 });
 
+test("the button for new messages stops at each mention, and then goes to the end", async () => {
+  const place = await create("channel", "buttoned", [ben, others[0]]);
+  const mentions = [];
+  for (const word of ["first", "second"]) {
+    await talk(place, 25);
+    mentions.push((await place.say(ada.token, `@${ben.user.username} ${word}`)).seq);
+  }
+  await talk(place, 25);
+  await place.open(page);
+  for (const seq of mentions) {
+    await page.locator('.ch-newest[data-for-user]').click();
+    await until("the mention is on the screen", async () => seq in (await onScreen(place)));
+    assert.ok((await readSeq(place)) < seq + 25);
+  }
+  await page.locator(".ch-newest:not([data-for-user])").click();
+  await until("everything is read", async () => (await readSeq(place)) === mentions[1] + 25);
+});
+
 test("Back returns from a search hit, and the floating day leads to a date", async () => {
   const place = await create("channel", "search", [ben, ...others]);
   await place.say(ada.token, "the lighthouse key");

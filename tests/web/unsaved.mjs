@@ -295,6 +295,30 @@ test("what another person does waits for a form: a deletion, archiving and a rem
   await page.locator('[data-unsent="failed"]', { hasText: TEXT }).waitFor();
 });
 
+test("a draft can be copied after archiving and after a removal, also one in a thread", async () => {
+  const { channel } = await ask(ben.token, "POST", "/channels", { kind: "private", name: "hers", member_ids: [olivia.user.id] });
+  const path = `/channels/${channel.id}`;
+  await say(ben.token, channel.id, "Root");
+  await page.goto(`${URL_BASE}/c/${channel.id}?panel=thread-1`);
+  const drafts = ["In the channel", "In the thread"];
+  await page.locator(".th-page .ch-composer textarea").fill(drafts[1]);
+  await page.locator("#messages .ch-composer textarea").fill(drafts[0]);
+  const stranded = page.getByRole("textbox", { name: t.drafts.stranded });
+  const shows = (texts) => until(`the drafts ${texts}`, async () => `${await stranded.evaluateAll((all) => all.map(({ value }) => value))}` === `${texts}`);
+  const archive = async (archived) =>
+    ask(ben.token, "PATCH", path, { archived }, { "if-match": `"${(await ask(ben.token, "GET", path)).channel.version}"` });
+  await archive(true);
+  await shows(drafts);
+  await audit(page, "stranded drafts", until);
+  await archive(false);
+  await shows([]);
+  await call(ben.token, "DELETE", `${path}/members/${olivia.user.id}`);
+  await page.getByText(t.chat.removed_hint).waitFor();
+  await shows(drafts);
+  await button(t.chat.discard).first().click();
+  await shows(drafts.slice(1));
+});
+
 test("an open edit and a bot's form outlast the deletion of their message", async () => {
   const id = await create("deleted");
   await say(olivia.token, id, "price 100");

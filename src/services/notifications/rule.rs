@@ -79,30 +79,31 @@ pub(super) struct Subscription {
     pub(super) user: UserId,
     /// The reason for which every message notifies, if any.
     pub(super) every: Option<Reason>,
-    /// `u64::MAX` in a thread that the user does not follow: nothing is unread there.
+    /// `u64::MAX` in a muted conversation, and in a thread that the user does not follow: nothing is unread there.
     pub(super) read_seq: u64,
     channel_read_seq: u64,
     pub(super) keywords: Option<Matcher>,
+    /// Only buttons for the user notify: other people wait for the press.
+    is_muted: bool,
 }
 
 impl Subscription {
-    /// `None`: the user is not in the channel, or has muted it.
+    /// `None`: the user is not in the channel.
     pub(super) fn of(view: &dyn View, user: UserId, stream: &Stream) -> Result<Option<Self>, ViewError> {
         let own = view.row::<rows::Membership>(Key::Membership(user, stream.channel_id()))?;
-        own.map_or(Ok(None), |own| Self::of_member(view, user, &own, stream))
+        own.map_or(Ok(None), |own| Self::of_member(view, user, &own, stream).map(Some))
     }
 
-    /// `None`: the member has muted the channel.
     pub(super) fn of_member(
         view: &dyn View,
         user: UserId,
         own: &rows::Membership,
         stream: &Stream,
-    ) -> Result<Option<Self>, ViewError> {
-        if own.notify() == NotifyLevel::Muted {
-            return Ok(None);
-        }
-        let (every, read_seq) = if stream.root.is_some() {
+    ) -> Result<Self, ViewError> {
+        let is_muted = own.notify() == NotifyLevel::Muted;
+        let (every, read_seq) = if is_muted {
+            (None, u64::MAX)
+        } else if stream.root.is_some() {
             let following = view.row::<rows::Following>(Key::Following(user, stream.id))?;
             following.map_or((None, u64::MAX), |row| ((!row.quiet).then_some(Reason::Reply), row.read_seq))
         } else if stream.channel.kind() == ChannelKind::Direct {
@@ -111,8 +112,8 @@ impl Subscription {
             let reason = if stream.channel.is_group() { Reason::Direct } else { Reason::Channel };
             ((own.notify() == NotifyLevel::All).then_some(reason), own.read_seq)
         };
-        let keywords = if every == Some(Reason::Direct) { None } else { Matcher::of(view, user)? };
-        Ok(Some(Self { stream: stream.clone(), user, every, keywords, read_seq, channel_read_seq: own.read_seq }))
+        let keywords = if is_muted || every == Some(Reason::Direct) { None } else { Matcher::of(view, user)? };
+        Ok(Self { stream: stream.clone(), user, every, keywords, read_seq, channel_read_seq: own.read_seq, is_muted })
     }
 
     pub(super) fn has_not_read(&self, message: &Facts) -> bool {
@@ -126,12 +127,14 @@ impl Subscription {
         let is_history = row.is_imported() || holdfast_core::chat::history::merge::is_merged(view, row)?;
         Ok(if row.sender == self.user.0 || is_history || self.is_told_by_original(view, message)? {
             None
-        } else if request.map_or(Ok(false), |request| request.awaits(view, self.user))? {
+        } else if !self.is_muted && request.map_or(Ok(false), |request| request.awaits(view, self.user))? {
             Some(Reason::Confirm)
         } else if extras.data.contains(buttons::DATA_KEY)
             && buttons::awaits(view, (self.stream.id, message.seq), row, self.user)?
         {
             Some(Reason::Press)
+        } else if self.is_muted {
+            None
         } else if polls::ends::from_data(&extras.data)
             .map_or(Ok(false), |poll| polls::has_voted(view, poll.0, self.user))?
         {

@@ -160,8 +160,7 @@ impl Sources {
         for (key, membership) in view.rows::<rows::Membership>(channels, Direction::Up, usize::MAX)? {
             let Key::Membership(_, id) = key else { continue };
             let Some(stream) = Stream::find(view, id)? else { continue };
-            let Some(own) = Subscription::of_member(view, user, &membership, &stream)? else { continue };
-            subscriptions.push(own);
+            subscriptions.push(Subscription::of_member(view, user, &membership, &stream)?);
             let beside = marks::of_channel(view, id)?;
             if beside.extras + beside.threads > 0 {
                 for place in receipt_requests::since(view, id, now_ms.saturating_sub(NOTICE_AGE_MS_MAX))? {

@@ -132,9 +132,8 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
   const closeTools = ({ detail, currentTarget, target }: MouseEvent) =>
     detail > 0 && currentTarget.contains(target as Node) && setToolsOpen(false);
   const isEmpty = text === "" && attached.length === 0;
-  const emoji = writing ? (
-    <writing.Emoji area={area} onSticker={(code) => onSend(code, { files: [], beside: {} })} />
-  ) : null;
+  const sendSticker = (code: string) => onSend(code, { files: [], beside: store.takeBeside(channelId) });
+  const emoji = writing ? <writing.Emoji area={area} onSticker={sendSticker} /> : null;
   const sendButton = (
     <button
       type="button"
@@ -159,7 +158,7 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       {writing ? <writing.Preview text={text} /> : null}
       {writing ? <writing.Offers area={area} ime={ime} channelId={channelId} /> : null}
       {writing && tooLong ? (
-        <writing.LongText channelId={channelId} text={text} disabled={wait > 0 || refused} onAttached={sendFiles} />
+        <writing.LongText channelId={channelId} area={area} disabled={wait > 0 || refused} onAttached={sendFiles} />
       ) : null}
       <div className="ch-field">
         {isCompact && !isEmbedded ? <div className="ch-voice" ref={setVoiceSlot} /> : null}

@@ -8,6 +8,7 @@ import * as calls from "../api/calls";
 import { toApiError } from "../api/errors";
 import type { ChannelEntry } from "../api/types";
 import { useAssistants } from "../assistants/load";
+import { useDrafts } from "../drafts/load";
 import { isEmbedded } from "../embed/mode";
 import { NoAccess } from "../embed/NoAccess";
 import { useFiles } from "../files/load";
@@ -16,7 +17,7 @@ import { useSubmit } from "../login/fields";
 import { useMarks } from "../marks/load";
 import { usePlanned } from "../planned/load";
 import { useFind } from "../search/find";
-import { ShownHit } from "../search/ShownHit";
+import { useSearch } from "../search/load";
 import { useMemberCount } from "../store/hooks";
 import { useLive, useOnline, useStore } from "../store/live";
 import { directPeer, isAmongPeople, isEditable, may } from "../store/state";
@@ -66,7 +67,9 @@ function Outside({ channelId, former }: { channelId: string; former: ChannelEntr
   const found = useQuery({ queryKey: ["channel", channelId], queryFn: () => calls.channel(channelId), retry: false });
   // The address stays, with the message or reply that it points at.
   const { busy, error, submit } = useSubmit(() => enter(channelId));
-  const question = dialog ? undefined : q;
+  const [search] = useSearch();
+  const drafts = useDrafts();
+  const question = dialog || !search ? undefined : q;
   const aim = call ? "call.join_hint" : m === undefined ? "chat.join_hint" : "chat.join_message_hint";
   const hint = question ? "search.join_hint" : aim;
   const channel = found.data?.may.join ? found.data.channel : null;
@@ -83,7 +86,7 @@ function Outside({ channelId, former }: { channelId: string; former: ChannelEntr
           <h1>{former ? t("chat.removed", { name: titles(former) }) : (channel?.name ?? t("chat.not_found"))}</h1>
           <p className="hf-dim">{t(former ? "chat.removed_hint" : channel ? hint : "chat.not_found_hint")}</p>
           {channel?.topic ? <p>{channel.topic}</p> : null}
-          {channel && question ? <ShownHit question={question} /> : null}
+          {channel && search && question ? <search.ShownHit question={question} /> : null}
           <ErrorNote error={error ?? unreachable} />
           {channel ? (
             <Button loading={busy} onClick={() => submit()}>
@@ -94,6 +97,7 @@ function Outside({ channelId, former }: { channelId: string; former: ChannelEntr
               {t("nav.browse")}
             </Button>
           )}
+          {drafts ? <drafts.StrandedDrafts channelId={channelId} /> : null}
         </div>
       )}
       {outbox.map((item) => (item.channel_id === channelId ? <OutboxRow key={item.client_id} item={item} /> : null))}
@@ -110,6 +114,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
   const id = entry.channel.id;
   const isChannel = !isAmongPeople(entry) && !entry.channel.desk_id;
   const files = useFiles();
+  const drafts = useDrafts();
   const forward = useForward();
   const planned = usePlanned();
   const assistants = useAssistants(entry.channel.desk_id != null);
@@ -146,6 +151,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
               {t("chat.peer_disabled")}
             </div>
           ) : null}
+          {drafts && !hasComposer ? <drafts.StrandedDraft place={id} /> : null}
           {hasComposer ? (
             <Composer
               channelId={id}

@@ -34,6 +34,7 @@ import {
   isWrittenBy,
   mutedMentions,
   unreadCount,
+  unreadForUser,
 } from "../store/state";
 import { firstSeq, lastSeq } from "../store/timeline";
 import { ErrorNote } from "../ui/feedback";
@@ -317,7 +318,7 @@ export function Timeline({ entry, title, editing, onEdit, start, at }: Props) {
     jumped.current = false;
     open(BOTTOM);
   }, [m, isThread, go, open]);
-  // Sending goes to the end. Unlike the button for that, it leaves unread what waits for the user on the way.
+  // Sending goes to the end, and leaves unread what waits for the user on the way.
   useEffect(() => {
     const showSent = () => {
       toNewest();
@@ -326,6 +327,19 @@ export function Timeline({ entry, title, editing, onEdit, start, at }: Props) {
     store.sent.addEventListener(id, showSent);
     return () => store.sent.removeEventListener(id, showSent);
   }, [store, id, toNewest]);
+
+  const [visited] = useState(() => new Set<number>());
+  const nextForUser = useLive((state) => unreadForUser(state, id).find((seq) => seq !== m && !visited.has(seq)));
+  // The button leads to each message for the user, and only then passes over the rest.
+  const readOn = () => {
+    if (nextForUser === undefined) {
+      toNewest();
+      jumped.current = !hasInbox;
+      return;
+    }
+    visited.add(nextForUser);
+    open({ to: "row", seq: nextForUser, mark: true });
+  };
 
   const jump = (atMs: number) => {
     store.firstAt(id, atMs).then((seq) => {
@@ -416,10 +430,11 @@ export function Timeline({ entry, title, editing, onEdit, start, at }: Props) {
       {timeline && (!atBottom || (hasSkipped && newCount > 0)) ? (
         <Button
           className="ch-newest"
+          data-for-user={nextForUser}
           radius="xl"
           size="sm"
-          leftSection={<Icon name="down" size={16} />}
-          onClick={toNewest}
+          leftSection={<Icon name={nextForUser === undefined ? "down" : "bell"} size={16} />}
+          onClick={readOn}
         >
           {newCount > 0 ? t("chat.jump_newest_count", { count: newCount }) : t("chat.jump_newest")}
         </Button>

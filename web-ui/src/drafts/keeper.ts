@@ -34,6 +34,8 @@ export class Keeper {
   private readonly typedMs = new Map<string, number>();
   private readonly timers = new Map<string, ReturnType<typeof setTimeout>>();
   private readonly saving = new Set<string>();
+  /** The channel of each thread that has had a field. The store forgets it when the user leaves that channel. */
+  private readonly channels = new Map<string, string>();
   private heard = new Map<string, Seen>();
 
   constructor(private readonly store: LiveStore) {}
@@ -49,12 +51,18 @@ export class Keeper {
   /** A field is there now. Gives what is to be done when it goes. */
   open(place: string, field: Field): () => void {
     this.fields.set(place, field);
+    const thread = this.store.get().threads[place];
+    if (thread) this.channels.set(place, thread.root.channel_id);
     this.settle(place);
     return () => {
       this.fields.delete(place);
       this.typedMs.delete(place);
       this.settle(place);
     };
+  }
+
+  threadsOf(channelId: string): string[] {
+    return [...this.channels].flatMap(([thread, channel]) => (channel === channelId ? thread : []));
   }
 
   typed(place: string): void {

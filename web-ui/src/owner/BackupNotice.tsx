@@ -8,17 +8,10 @@ import { sessionData } from "../session/data";
 import { useLive } from "../store/live";
 import { Icon } from "../ui/icons";
 import { joinedChannel } from "../voice-calls/load";
+import { lacksBackup } from "./lacks-backup";
 
 const PAUSE_DAYS = 7;
 const CHECK_MS = 600_000;
-
-/** A target that the server has not read, or cannot, may hold backups. The console has alarms for those. */
-async function lacksBackup(): Promise<boolean> {
-  const { targets } = await unwrap(http.GET("/api/v1/admin/backups"));
-  return targets.every(
-    ({ backups, enabled, looked_ms, error }) => backups === 0 && (!enabled || (looked_ms && !error)),
-  );
-}
 
 export function BackupNotice() {
   const { t } = useTranslation();
@@ -28,7 +21,7 @@ export function BackupNotice() {
   const enabled = Date.now() > pausedUntilMs && !serverInfo.get()?.rehearsal;
   const { data } = useQuery({
     queryKey: ["lacks-backup"],
-    queryFn: lacksBackup,
+    queryFn: async () => lacksBackup((await unwrap(http.GET("/api/v1/admin/backups"))).targets),
     enabled,
     staleTime: (query) => (query.state.data ? 0 : CHECK_MS),
   });
@@ -43,9 +36,9 @@ export function BackupNotice() {
     <div className="ow-notice" role="note">
       <Icon name="alert" size={17} />
       <p>
-        {t("owner.no_backup")}
+        {t(data === "failing" ? "owner.failing" : "owner.no_backup")}
         <a href="/admin/backups" target={isInCall ? "_blank" : undefined}>
-          {t("owner.set_up")}
+          {t(data === "failing" ? "owner.check" : "owner.set_up")}
         </a>
       </p>
       <button type="button" aria-label={pauseLabel} title={pauseLabel} onClick={pause}>

@@ -336,6 +336,13 @@ export class LiveStore {
     this.accompany(channelId, null);
   }
 
+  /** Takes the quote and the options for a message that is sent apart from the draft, which keeps its mentions. */
+  takeBeside(channelId: string): Attached["beside"] {
+    const { mentions: _, ...beside } = this.attached(channelId).beside;
+    this.accompany(channelId, { quote: undefined, receipt: false, also: false });
+    return beside;
+  }
+
   /** Says what goes with the next message in a conversation; null: nothing. */
   accompany(channelId: string, change: Beside | null): void {
     const { beside, me } = this.state;

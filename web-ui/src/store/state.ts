@@ -4,7 +4,7 @@ import type { ChannelEntry, May, Message, Notification, Poll, PollState, Setting
 import type { LinkStatus } from "../realtime/socket";
 import type { ItemOrigin } from "../sites/refs";
 import { callRecordOf } from "../voice-calls/message";
-import { isPersonal, isPlan } from "./notifications";
+import { endsByReading, isPersonal, isPlan } from "./notifications";
 import { pollOf } from "./polls";
 import type { Timeline } from "./timeline";
 
@@ -254,6 +254,16 @@ export const isAmongPeople = ({ channel }: Pick<ChannelEntry, "channel">): boole
 /** The unread messages of a muted conversation that mention this user. */
 export const mutedMentions = ({ member, mentioned_seqs = [] }: ChannelEntry): number[] =>
   member.notify === "muted" ? mentioned_seqs.filter((seq) => seq > member.read_seq) : [];
+
+/** The numbers of the unread messages of a conversation or thread that are for the user in person, the oldest first. */
+export function unreadForUser(state: LiveState, id: string): number[] {
+  const entry = entryOf(state, id);
+  // Every reply in a followed thread notifies.
+  const isForUser = (item: Notification) =>
+    isPersonal(item) && endsByReading(item) && !(item.root && item.reason === "reply");
+  const own = state.notifications.filter((item) => item.channel_id === id && isForUser(item));
+  return [...own.map(({ seq }) => seq), ...(entry ? mutedMentions(entry) : [])].sort((a, b) => a - b);
+}
 
 /** How many unread messages of a conversation are for this user in person. */
 export function callCount({ notifications }: Pick<LiveState, "notifications">, entry: ChannelEntry): number {

@@ -11,6 +11,7 @@ import { TypingLine } from "../chat/Conversation";
 import { MessageRow } from "../chat/MessageRow";
 import { useEntry } from "../chat/names";
 import { Timeline } from "../chat/Timeline";
+import { useDrafts } from "../drafts/load";
 import { useForward } from "../forward/load";
 import { useMayReply } from "../marks/announcements";
 import { usePlanned } from "../planned/load";
@@ -99,6 +100,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
   const { t } = useTranslation();
   const store = useStore();
   const { id } = entry.channel;
+  const drafts = useDrafts();
   const forward = useForward();
   const [editing, setEditing] = useState<number | null>(null);
   const meId = useLive((state) => state.me.id);
@@ -154,6 +156,8 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
             onSend={(body, attached) => store.sendAndShow(id, body, attached)}
             onEditLast={editLast}
           />
+        ) : drafts ? (
+          <drafts.StrandedDraft place={id} />
         ) : null}
       </div>
     </div>

@@ -10,6 +10,7 @@ import { useSubmit } from "../login/fields";
 import { holdFiles } from "../session/forget";
 import { type LiveStore, useStore } from "../store/live";
 import { ErrorNote } from "../ui/feedback";
+import { joinedChannel } from "../voice-calls/load";
 import { Bubble } from "./Bubble";
 import { Meter } from "./Meter";
 import { BYTES_PER_SECOND } from "./name";
@@ -27,15 +28,19 @@ async function sendAlone(store: LiveStore, channelId: string, file: File): Promi
   void uploads.add(channelId, [file], { isLocal: true });
   const added = store.attached(channelId).files[before.files.length];
   if (!added) throw new ApiError({ code: "recording_refused" });
-  const { mentions: _, ...beside } = before.beside;
-  store.sendAndShow(channelId, "", { ...before, beside, files: [added] });
-  store.accompany(channelId, { quote: undefined, receipt: false, also: false });
+  store.sendAndShow(channelId, "", { ...before, beside: store.takeBeside(channelId), files: [added] });
   uploads.remove(channelId, added.key);
 }
 
 export function Recorder(props: Props) {
   const [take, setTake] = useState(0);
-  return <Take key={take} onAgain={() => setTake(take + 1)} {...props} />;
+  const { t } = useTranslation();
+  return (
+    <>
+      {joinedChannel.use() === null ? null : <p role="note">{t("capture.in_call")}</p>}
+      <Take key={take} onAgain={() => setTake(take + 1)} {...props} />
+    </>
+  );
 }
 
 /** Keeps a recording whose session has ended, as a file attached to the conversation's draft. */

@@ -2,16 +2,15 @@
 // appears afterwards, pastes plain text instead.
 import { type RefObject, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { isInCode } from "../../chat/text-field";
+import { useServer } from "../../chat/server";
+import { byteLength, isInCode } from "../../chat/text-field";
 import { pastedFiles, timedName } from "../../files/pasted";
 import { useStore } from "../../store/live";
 import { Icon } from "../../ui/icons";
 import { typeText } from "../format";
 import { formattedPaste, plainPaste } from "./markdown";
+import { notePaste } from "./originals";
 import { pastedPictures } from "./pictures";
-
-/** Longer text is left to the browser: it fits into no message, and typing it in would take long. */
-const TEXT_CHARS_MAX = 65_536;
 
 /** What was last copied in a message box. It is the writer's own, with its mentions. */
 let copiedHere = "";
@@ -21,6 +20,7 @@ interface Converted {
   from: number;
   to: number;
   plain: string;
+  original: string;
   /** The whole text afterwards. */
   result: string;
 }
@@ -89,6 +89,7 @@ function PastedPictures({ area, value, tray }: Props) {
 
 function PastedText({ area, value }: Props) {
   const { t } = useTranslation();
+  const bytesMax = useServer().message_bytes_max;
   const [converted, setConverted] = useState<Converted | null>(null);
   useEffect(() => {
     const box = area.current;
@@ -109,14 +110,17 @@ function PastedText({ area, value }: Props) {
       const html = data.getData("text/html").replace(/(\ssrc=["']?)data:[^"'>]*/gi, "$1");
       const [before, after] = [written.slice(0, from), written.slice(selectionEnd)];
       const isInCodeSpan = before.slice(before.lastIndexOf("\n") + 1).split("`").length % 2 === 0;
-      if (text.length > TEXT_CHARS_MAX || isInCodeSpan || (html === "" && text === copiedHere)) return;
+      // Such a text can only be sent as a file, which must have it as it was copied.
+      const isTooLong = byteLength(before + text + after) > bytesMax;
+      if (isTooLong || isInCodeSpan || (html === "" && text === copiedHere)) return;
       const plain = plainPaste(text);
       const markdown = (wantsPlain ? null : formattedPaste({ html, text }, { before, after })) ?? plain;
       if (markdown === text) return;
       event.preventDefault();
       typeText(box, markdown);
+      if (text !== "") notePaste(box, markdown, text);
       if (text !== "" && markdown.trim() !== plain.trim())
-        setConverted({ from, to: from + markdown.length, plain, result: box.value });
+        setConverted({ from, to: from + markdown.length, plain, original: text, result: box.value });
     };
     const listeners = { keydown: onKey, keyup: onKey, copy: onCopy, cut: onCopy, paste: onPaste };
     const entries = Object.entries(listeners) as [string, EventListener][];
@@ -124,14 +128,19 @@ function PastedText({ area, value }: Props) {
     return () => {
       for (const [name, listener] of entries) box.removeEventListener(name, listener);
     };
-  }, [area]);
+  }, [area, bytesMax]);
 
   if (converted?.result !== value) return null;
-  const { from, to, plain } = converted;
+  const { from, to, plain, original } = converted;
+  const pastePlain = () => {
+    if (!area.current) return;
+    typeText(area.current, plain, from, to);
+    notePaste(area.current, plain, original);
+  };
   return (
     <div className="wr-pasted" role="status">
       {t("writing.pasted")}
-      <button type="button" onClick={() => area.current && typeText(area.current, plain, from, to)}>
+      <button type="button" onClick={pastePlain}>
         {t("writing.paste_plain")}
       </button>
     </div>
