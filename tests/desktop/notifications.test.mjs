@@ -1,5 +1,6 @@
 // Messages and calls with the browser closed, and the desktop's own bad days.
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { after, before, beforeEach, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Single } from "../sdk/installation.mjs";
@@ -63,6 +64,52 @@ test("20 mentions give 20 notifications, which go when they are read elsewhere",
   await session.popup("one more");
   await Promise.all([marc.read(channel), marc.read()]);
   await noPopup();
+  await companion.status(/^Connected$/);
+});
+
+test("each step of an approval pops up, also on a message that has notified before", async () => {
+  const bot = await site.addBot(marc);
+  await marc.api("DELETE", `/channels/${bot.channel}/added-notification`);
+  const path = `/channels/${bot.channel}/messages`;
+  let sent = await site.api(bot.token, "POST", path, { client_id: randomUUID(), body: `@${marc.username} checking` });
+  await session.popup("checking");
+  await marc.read(bot.channel);
+  for (const [body, user] of [
+    ["first step", marc.id],
+    ["not mine", (await site.admin("GET", "/me")).user.id],
+    ["third step", marc.id],
+  ]) {
+    const actions = { user_ids: [user], buttons: [{ id: "yes", label: "Approve" }] };
+    sent = await site.api(
+      bot.token,
+      "PATCH",
+      `${path}/${sent.seq}/actions`,
+      { actions, body },
+      { "if-match": `"${sent.version}"` },
+    );
+    await (user === marc.id ? session.popup(body) : companion.status(/^Connected$/));
+  }
+  await site.admin("DELETE", `/channels/${bot.channel}/members/${marc.id}`);
+  await companion.status(/^Connected$/);
+});
+
+test("a text that was deleted or edited meanwhile is not shown: of a reminder, and of a former mention", async () => {
+  const channel = await marc.addChannel("salaries");
+  const [reminded, edited] = [await marc.tell("SECRET list", channel), `/channels/${channel}/messages/2`];
+  await marc.read(channel);
+  await companion.choose("Do not disturb");
+  const plan = await marc.api("POST", `/channels/${channel}/planned`, { at_ms: Date.now() + 2_000, seq: reminded.seq });
+  await marc.mention("SECRET too", channel);
+  const lists = (label) => companion.labels().then((labels) => labels.includes(label));
+  await until("both", async () => (await lists("Reminder (1)")) && lists("salaries (1)"));
+  await site.admin("DELETE", `/channels/${channel}/messages/${reminded.seq}`, undefined, { "if-match": '"1"' });
+  await site.admin("PATCH", edited, { body: "never mind" }, { "if-match": '"1"' });
+  await until("the mention to go", async () => !(await lists("salaries (1)")));
+  await companion.choose("Do not disturb");
+  await session.popup("Reminder");
+  assert(!session.popups.some(({ text }) => text.includes("SECRET")));
+  await marc.api("DELETE", `/planned/${plan.id}`);
+  await marc.read(channel);
   await companion.status(/^Connected$/);
 });
 
@@ -232,6 +279,21 @@ test("autostart follows the menu", async () => {
   await companion.run("--autostart");
   assert(!(await session.has("org.holdfast.Desktop")));
   await companion.start();
+});
+
+test("what comes while no daemon runs is shown by the next one", async () => {
+  const name = "org.freedesktop.Notifications";
+  const bus = (...call) => session.call("org.freedesktop.DBus", "/", "org.freedesktop.DBus", ...call);
+  session.write(`run/dbus-1/services/${name}.service`, `[D-BUS Service]\nName=${name}\nExec=/bin/false\n`);
+  await bus("ReloadConfig");
+  process.kill((await bus("GetConnectionUnixProcessID", "s", name))[0], "SIGKILL");
+  await until("no daemon", async () => !(await session.has(name)));
+  await marc.tell("while none runs");
+  await until("the message", async () => (await companion.labels()).some((label) => label.startsWith("Olivia (")));
+  session.dunst = session.spawn("dunst");
+  await until("the daemon", () => session.has(name));
+  await until("the pop-up", async () => (await session.displayed()) === 1);
+  await marc.read();
 });
 
 test("it speaks the account's language", async () => {

@@ -71,9 +71,11 @@ impl State {
         Popup { key, title, text, click, buttons: Vec::new() }
     }
 
-    pub(crate) fn summary(&self, count: usize) -> Popup {
+    /// It opens the newest of `items`, which are the oldest first.
+    pub(crate) fn summary(&self, items: &[Notification]) -> Popup {
+        let count = items.len();
         let text = self.language.say(format!("{count} messages are waiting"), format!("有 {count} 条消息待查看"));
-        let click = Some(Action::Open("/?dialog=inbox".into()));
+        let click = items.last().map(|item| Action::Open(item.link.clone()));
         Popup { key: "summary".into(), title: self.name(), text, click, buttons: Vec::new() }
     }
 

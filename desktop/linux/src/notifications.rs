@@ -71,6 +71,8 @@ impl Drop for Notifications {
 struct Daemon {
     /// The pop-ups that stay until they are withdrawn.
     prompts: Vec<Popup>,
+    /// The others that no daemon has taken.
+    missed: Vec<Popup>,
     bus: Connection,
     shown: Shown,
     icon: Vec<u8>,
@@ -119,7 +121,9 @@ impl Notifications {
             }
         });
         let icon = Icon::Connected.pixels(ICON_SIZE).concat();
-        thread::spawn(move || Daemon { prompts: Vec::new(), bus, shown, icon, has_markup: true }.serve(&jobs));
+        thread::spawn(move || {
+            Daemon { prompts: Vec::new(), missed: Vec::new(), bus, shown, icon, has_markup: true }.serve(&jobs)
+        });
         Ok(Self(sender))
     }
 
@@ -162,17 +166,28 @@ impl Daemon {
         match job {
             Job::Show(popup) => {
                 self.prompts.extend((!popup.buttons.is_empty()).then(|| popup.clone()));
-                self.show(&popup)?;
+                self.missed.retain(|missed| missed.key != popup.key);
+                if self.show(&popup).is_err() && popup.buttons.is_empty() {
+                    self.missed.push(popup);
+                }
             }
             Job::Replace(popup) if self.shown.has(&popup.key) => self.show(&popup)?,
-            Job::Replace(_) => {}
+            Job::Replace(popup) => {
+                if let Some(missed) = self.missed.iter_mut().find(|missed| missed.key == popup.key) {
+                    *missed = popup;
+                }
+            }
             Job::Close(key) => {
                 self.prompts.retain(|popup| popup.key != key);
+                self.missed.retain(|popup| popup.key != key);
                 if let Some(id) = self.shown.take(&key) {
                     self.bus.call_method(Some(NAME), PATH, Some(NAME), "CloseNotification", &id)?;
                 }
             }
             Job::Restore => {
+                for popup in std::mem::take(&mut self.missed) {
+                    self.run(Job::Show(popup))?;
+                }
                 self.prompts
                     .iter()
                     .filter(|popup| !self.shown.has(&popup.key))

@@ -4,6 +4,7 @@ import { toApiError } from "../api/errors";
 import type { Notification } from "../api/types";
 import type { LiveEvent } from "../realtime/events";
 import { reduceNotifications, setNotifications } from "./notifications";
+import { samePlace } from "./place";
 import type { LiveState } from "./state";
 
 /** Announced notifications that are remembered: well above what the list holds. */
@@ -17,8 +18,8 @@ const CHANGES_SETTINGS = new Set<LiveEvent["event"]>([
   "keywords.updated",
 ]);
 
-/** A snoozed reminder comes again with another time. */
-const keyOf = ({ id, at_ms }: Notification) => `${id} ${at_ms}`;
+/** A snoozed reminder comes again with another time, and a message that has notified may get buttons later. */
+const keyOf = ({ id, at_ms, reason }: Notification) => `${id} ${at_ms}${reason === "press" ? " press" : ""}`;
 
 interface Store {
   get: () => LiveState;
@@ -50,6 +51,13 @@ export class NotificationFeed {
     // An edit sends the notification again.
     if (event.event === "message.updated") {
       this.remember(this.store.get().notifications.filter(({ id }) => id === event.message.id));
+    }
+    // The next step of an approval is news.
+    if (event.event === "press.updated") {
+      const pressed = this.store
+        .get()
+        .notifications.filter((item) => item.reason === "press" && samePlace(item, event));
+      for (const item of pressed) this.announced.delete(keyOf(item));
     }
     this.store.apply((state) => reduceNotifications(state, event));
     if (CHANGES_SETTINGS.has(event.event)) this.refresh();

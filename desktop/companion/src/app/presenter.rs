@@ -82,7 +82,7 @@ impl Presenter {
         });
         if !self.summarised.is_empty() && self.summarised.iter().all(|id| state.inbox.get(id).is_none()) {
             self.summarised.clear();
-            shell.withdraw(&state.summary(0).key);
+            shell.withdraw(&state.summary(&[]).key);
         }
     }
 
@@ -95,7 +95,7 @@ impl Presenter {
         let conversations = BTreeSet::from_iter(fresh.iter().map(|item| &item.conversation)).len();
         let is_old = UNIX_EPOCH.elapsed().unwrap_or_default() > Duration::from_millis(fresh[0].at_ms) + NEWS_AGE_MAX;
         if conversations > POPUPS_MAX || (is_old || !was_live) && fresh.len() > 1 {
-            shell.notify(&state.summary(fresh.len()));
+            shell.notify(&state.summary(&fresh));
             self.summarised = fresh.iter().map(|item| item.id.clone()).collect();
         } else {
             for item in &fresh {

@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
@@ -34,6 +35,24 @@ struct Origin {
     number: u64,
 }
 
+/// A notification that the companion has.
+struct Sent {
+    id: Box<str>,
+    /// The [`digest`] of its message.
+    digest: u64,
+}
+
+/// A notification to send.
+struct Described {
+    origin: Origin,
+    digest: u64,
+    notification: Notification,
+}
+
+fn digest(message: &rows::Message) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(&message.body)
+}
+
 /// No message has this `seq`.
 const ADDITION: u64 = 0;
 
@@ -63,8 +82,7 @@ pub(super) struct Feed {
     ear: Arc<Ear>,
     /// `None` before the first update.
     status: Option<Status>,
-    /// The IDs of the notifications that the companion has.
-    sent: BTreeMap<Origin, Box<str>>,
+    sent: BTreeMap<Origin, Sent>,
     /// The ID of each ring with its conversation, and when it ends.
     rings: BTreeMap<String, (ChannelId, u64)>,
     counts: Counts,
@@ -152,7 +170,7 @@ impl Feed {
         let (by, user) = (self.by.clone(), self.ear.user);
         let (view, words): (&dyn View, _) = (by.node.projection(), self.words(&by)?);
         *self.ear.news.lock() = Default::default();
-        let mut gone: BTreeSet<Box<str>> = std::mem::take(&mut self.sent).into_values().collect();
+        let mut gone: BTreeSet<Box<str>> = std::mem::take(&mut self.sent).into_values().map(|sent| sent.id).collect();
         let mut calls = Vec::new();
         self.counts = Counts::default();
         if self.access() != Access::Paused {
@@ -169,8 +187,8 @@ impl Feed {
             self.counts = Counts::of(view, user)?;
             calls = OngoingCall::list(view, None)?;
         }
-        for id in self.sent.values() {
-            gone.remove(id);
+        for sent in self.sent.values() {
+            gone.remove(&sent.id);
         }
         out.extend(gone.into_iter().map(|id| Event::Clear { id: id.into() }));
         let old = std::mem::take(&mut self.rings);
@@ -217,6 +235,14 @@ impl Feed {
         let is_stirred = !news.touched.is_empty() || !news.messages.is_empty();
         with_calls
             .extend(self.rings.values().filter(|(_, until_ms)| is_stirred || *until_ms <= now_ms).map(|ring| ring.0));
+        let is_polled = polls && std::mem::replace(&mut self.polled_at, node.position()) != self.polled_at;
+        for (origin, sent) in &self.sent {
+            // No news tells of a reminder's message, of an edit that removes a mention, or of expiry.
+            let is_checked = is_polled || is_stirred && matches!(origin.source, Source::Plan(_));
+            if is_checked && origin.number != ADDITION && self.current_digest(view, *origin)? != Some(sent.digest) {
+                changed.insert(*origin);
+            }
+        }
         let mut notes = Vec::new();
         for origin in changed {
             let note = Note::find(view, &self.by.hub, user, (origin.source, origin.number))?;
@@ -235,11 +261,19 @@ impl Feed {
             }
             with_calls.into_iter().try_for_each(|channel| self.renew_rings(&words, channel, out))?;
         }
-        if polls && std::mem::replace(&mut self.polled_at, node.position()) != self.polled_at {
+        if is_polled {
             self.counts.poll(view, user)?;
         }
         self.report_counts(out);
         Ok(())
+    }
+
+    fn current_digest(&self, view: &dyn View, Origin { source, number }: Origin) -> Result<Option<u64>, ViewError> {
+        let row = match source {
+            Source::Stream(id) => view.row::<rows::Message>(Key::Message(id, number))?,
+            Source::Plan(_) => Note::find(view, &self.by.hub, self.ear.user, (source, number))?.map(|note| note.row),
+        };
+        Ok(row.as_deref().map(digest))
     }
 
     fn clear_settled(&mut self, view: &dyn View, out: &mut Vec<Event>) -> Result<(), ViewError> {
@@ -260,7 +294,7 @@ impl Feed {
     }
 
     fn clear(&mut self, origin: Origin, out: &mut Vec<Event>) {
-        out.extend(self.sent.remove(&origin).map(|id| Event::Clear { id: id.into() }));
+        out.extend(self.sent.remove(&origin).map(|sent| Event::Clear { id: sent.id.into() }));
     }
 
     fn renew(
@@ -281,8 +315,8 @@ impl Feed {
         Ok(())
     }
 
-    fn send(&mut self, (origin, notification): (Origin, Notification), out: &mut Vec<Event>) {
-        let old = self.sent.insert(origin, notification.id.as_str().into());
+    fn send(&mut self, Described { origin, digest, notification }: Described, out: &mut Vec<Event>) {
+        let old = self.sent.insert(origin, Sent { id: notification.id.as_str().into(), digest }).map(|sent| sent.id);
         out.extend(old.filter(|old| **old != notification.id).map(|id| Event::Clear { id: id.into() }));
         out.push(Event::Notification(notification));
         if self.sent.len() > NOTIFICATIONS_LISTED_MAX {
@@ -301,13 +335,19 @@ impl Feed {
             || is_viewed && self.by.hub.is_online(self.ear.user)
     }
 
-    fn describe(&self, words: &Words<'_>, note: &Note) -> Result<(Origin, Notification), ViewError> {
+    fn describe(&self, words: &Words<'_>, note: &Note) -> Result<Described, ViewError> {
         let view: &dyn View = self.by.node.projection();
         let call = CallState::of(view, self.ear.user, note)?;
         let is_missed = call == Some(CallState::Missed);
+        let recurs = note.reason == Reason::Press;
+        let suffix = match (is_missed, recurs) {
+            (true, _) => "-missed",
+            (_, true) => "-press",
+            _ => "",
+        };
         let (id, viewed) = match note.source {
             Source::Plan(id) => (format!("p{id}-{}", note.number), None),
-            Source::Stream(id) => (format!("{}{}", note.row.id, if is_missed { "-missed" } else { "" }), Some(id)),
+            Source::Stream(id) => (format!("{}{suffix}", note.row.id), Some(id)),
         };
         // Each site numbers messages itself, and the page may be at another.
         let has_sites = holdfast_core::sites::own(view)?.is_some() && note.row.id > 0;
@@ -322,12 +362,17 @@ impl Feed {
             link: if has_sites { by_id() } else { link("", note) },
             at_ms: note.arrived_ms(),
             personal: !is_traffic,
+            recurs,
             silent: call.is_some() && !is_missed || self.is_silent(viewed, (pages::id(note), note.arrived_ms())),
         };
-        Ok((Origin { source: note.source, number: note.number }, notification))
+        Ok(Described {
+            origin: Origin { source: note.source, number: note.number },
+            digest: digest(&note.row),
+            notification,
+        })
     }
 
-    fn describe_addition(&self, words: &Words<'_>, id: ChannelId) -> Result<Option<(Origin, Notification)>, ViewError> {
+    fn describe_addition(&self, words: &Words<'_>, id: ChannelId) -> Result<Option<Described>, ViewError> {
         let (view, source): (&dyn View, _) = (self.by.node.projection(), Source::Stream(id));
         let Some(added) = pages::addition(view, self.ear.user, id)? else { return Ok(None) };
         let channel = view.row::<rows::Channel>(Key::Channel(id))?.filter(|_| words.shows != Shows::Nothing);
@@ -339,9 +384,10 @@ impl Feed {
             link: format!("/c/{id}"),
             at_ms: added.at_ms,
             personal: true,
+            recurs: false,
             silent: self.is_silent(Some(id), (id.0, added.at_ms)),
         };
-        Ok(Some((Origin { source, number: ADDITION }, notification)))
+        Ok(Some(Described { origin: Origin { source, number: ADDITION }, digest: 0, notification }))
     }
 
     fn renew_rings(&mut self, words: &Words<'_>, channel: ChannelId, out: &mut Vec<Event>) -> Result<(), ViewError> {
