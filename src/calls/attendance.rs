@@ -99,12 +99,6 @@ impl Attendance {
         arrival.or_else(|| listed.iter().copied().find(|user| !is_expected(UserId(*user))).map(Action::Depart))
     }
 
-    /// The next change that brings the logged terms of rejoining up to date.
-    pub(crate) fn correct_rejoins(&self, logged: &Meeting) -> Option<Action> {
-        let mut current = logged.present.iter().filter_map(|user| self.choices.terms(UserId(*user)));
-        current.find(|terms| !logged.rejoins.contains(terms)).map(Action::SetRejoin)
-    }
-
     /// Whether a starter who has never joined may still be connecting.
     pub(crate) fn awaits_starter(&self, now: Instant) -> bool {
         self.hosted.is_none_or(|since| now < since + STARTER_AWAITED)
@@ -117,6 +111,8 @@ impl Attendance {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_core::voice_calls::row::{RejoinTerms, device_hash};
+
     use super::*;
 
     fn call(joined: &[u64], present: &[u64], now: Instant) -> Attendance {
@@ -159,6 +155,14 @@ mod tests {
         );
         assert_eq!([1, 2, 3].map(|user| attendance.has_left_earlier(UserId(user))), [false, true, false]);
         assert!(!call(&[1, 2], &[], Instant::now()).has_left_earlier(UserId(2)));
+    }
+
+    #[test]
+    fn a_new_node_knows_the_last_device_when_nobody_is_listed() {
+        let terms = RejoinTerms { user: 1, device: Some(device_hash("phone")), ..RejoinTerms::default() };
+        let mut attendance = Attendance::default();
+        attendance.host(|| vec![UserId(1)], &Meeting { rejoins: vec![terms], ..Meeting::default() }, Instant::now());
+        assert_eq!(["laptop", "phone"].map(|device| attendance.choices.is_displaced(UserId(1), device)), [true, false]);
     }
 
     #[test]

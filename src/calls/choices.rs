@@ -36,11 +36,17 @@ impl Choices {
         Self(logged.iter().map(participant).collect())
     }
 
-    /// What the log should have for a user. It omits orders that have found nothing to turn off.
-    pub(crate) fn terms(&self, user: UserId) -> Option<RejoinTerms> {
-        let Participant { device, said, orders } = self.0.get(&user)?;
-        let Orders { mute, stop_screen, is_replaced } = said.map_or(*orders, |said| orders.effective(said));
-        Some(RejoinTerms { user: user.0, device: *device, mute, stop_screen, is_replaced: is_replaced && stop_screen })
+    /// Terms that the log lacks. Orders to devices that are known to be on come first.
+    pub(crate) fn unlogged(&self, logged: &[RejoinTerms]) -> Option<RejoinTerms> {
+        let current = self.0.iter().map(|(user, &Participant { device, said, orders })| {
+            let Orders { mute, stop_screen, is_replaced } = orders;
+            let is_urgent = said.is_some_and(|said| orders.apply(said) != said);
+            (RejoinTerms { user: user.0, device, mute, stop_screen, is_replaced }, is_urgent)
+        });
+        current
+            .filter(|(terms, _)| !logged.contains(terms))
+            .max_by_key(|(_, is_urgent)| *is_urgent)
+            .map(|found| found.0)
     }
 
     /// Whether the user has joined on another device since, also if they have hung up there.
@@ -67,7 +73,8 @@ impl Choices {
 
     /// What a join has to turn off. A join by hand is a new choice, so only an automatic one obeys earlier orders.
     pub(crate) fn due(&self, user: UserId, rejoin: bool, sending: Sending) -> Orders {
-        self.0.get(&user).filter(|_| rejoin).map(|one| one.orders.effective(sending)).unwrap_or_default()
+        let orders = self.0.get(&user).filter(|_| rejoin).map(|one| one.orders).unwrap_or_default();
+        Orders { mute: orders.mute && !sending.muted, stop_screen: orders.stop_screen && sending.screen, ..orders }
     }
 
     pub(crate) fn join(&mut self, user: UserId, device: &str, said: Sending, orders: Orders) {
@@ -91,11 +98,6 @@ impl Choices {
 }
 
 impl Orders {
-    /// Those that turn something off.
-    const fn effective(self, sending: Sending) -> Self {
-        Self { mute: self.mute && !sending.muted, stop_screen: self.stop_screen && sending.screen, ..self }
-    }
-
     pub(crate) const fn apply(self, sending: Sending) -> Sending {
         Sending { muted: sending.muted || self.mute, screen: sending.screen && !self.stop_screen, ..sending }
     }
@@ -128,13 +130,14 @@ mod tests {
         let mut choices = Choices::default();
         choices.join(USER, "phone", LIVE, Orders::default());
         choices.order(USER, BOTH);
-        let terms = choices.terms(USER).unwrap();
+        let terms = choices.unlogged(&[]).unwrap();
         let next = Choices::from_log(&[terms]);
         assert!(next.is_displaced(USER, "laptop") && !next.is_displaced(USER, "phone") && !next.has_joined_here(USER));
-        assert_eq!((next.due(USER, true, LIVE), next.terms(USER)), (BOTH, Some(terms)));
+        assert_eq!((next.due(USER, true, LIVE), next.unlogged(&[terms])), (BOTH, None));
         choices.follow(USER, OFF);
+        assert_eq!(choices.unlogged(&[terms]), Some(RejoinTerms { mute: false, stop_screen: false, ..terms }));
         choices.order(USER, BOTH);
-        assert_eq!(choices.terms(USER), Some(RejoinTerms { mute: false, stop_screen: false, ..terms }));
+        assert_eq!(choices.unlogged(&[]), Some(terms), "a page that is cut off may have unmuted since");
     }
 
     #[test]

@@ -139,10 +139,10 @@ impl Calls {
             attendance.since_last_departure().map(|time| time.as_millis() as u64)
         } else if !has_fifth_rules(view)? {
             return Ok(None);
-        } else if let Some(change) =
-            attendance.correct(&call.meeting.present, now).or_else(|| attendance.correct_rejoins(&call.meeting))
-        {
+        } else if let Some(change) = attendance.correct(&call.meeting.present, now) {
             return Ok(Some(change));
+        } else if let Some(terms) = attendance.choices.unlogged(&call.meeting.rejoins) {
+            return Ok(Some(Action::SetRejoin(terms)));
         } else {
             return Ok(next_host(view, call, attendance.awaits_starter(now))?.map(|user| Action::Appoint(user.0)));
         };

@@ -58,7 +58,7 @@ pub enum Action {
     /// End it for all.
     #[prost(message, tag = "14")]
     Close(()),
-    /// Replace the terms of a participant who is present.
+    /// Replace the terms of a participant.
     #[prost(message, tag = "15")]
     SetRejoin(RejoinTerms),
 }

@@ -50,14 +50,11 @@ pub(super) fn run(ctx: &mut Context<'_>, (channel, id): (ChannelId, MessageId), 
             row.present.push(user);
             row.ringing.retain(|ring| ring.user != user);
         }
-        (Action::Depart(user), None) => {
-            row.present.retain(|other| *other != user);
-            row.rejoins.retain(|terms| terms.user != user);
-        }
+        (Action::Depart(user), None) => row.present.retain(|other| *other != user),
         // Clients see nothing of it.
         (Action::SetRejoin(new), None) => {
             row.rejoins.retain(|terms| terms.user != new.user);
-            row.rejoins.extend(row.present.contains(&new.user).then_some(new));
+            row.rejoins.push(new);
             ctx.changes.put(call.meeting_key(), row)?;
             return Ok(());
         }

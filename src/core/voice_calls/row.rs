@@ -60,7 +60,7 @@ pub struct Meeting {
     /// The members whom a participant has rung lately, and who have not answered.
     #[prost(message, repeated, tag = "3")]
     pub ringing: Vec<Ring>,
-    /// For those who are present.
+    /// Also for those who are no longer present: their pages may still be reconnecting.
     #[prost(message, repeated, tag = "4")]
     pub rejoins: Vec<RejoinTerms>,
 }

@@ -72,7 +72,13 @@ function SwitchQuestion() {
 }
 
 const titleKey = ({ isMuted, isShowing }: Omit<TabCall, "channelId">) =>
-  isMuted ? (isShowing ? "calls.title.showing" : "calls.title.muted") : "calls.title.live";
+  isShowing
+    ? isMuted
+      ? "calls.title.showing"
+      : "calls.title.both"
+    : isMuted
+      ? "calls.title.muted"
+      : "calls.title.live";
 
 function OtherTabNotice({ call }: { call: TabCall }) {
   const { t } = useTranslation();

@@ -151,6 +151,7 @@ function AddPerson({ session, entry }: Props) {
   return chosen ? (
     <div className="hf-stack">
       <div>{t("calls.invite.add_hint", { name })}</div>
+      {entry.channel.kind === "direct" ? null : <div>{t("calls.invite.add_group_hint")}</div>}
       <ErrorNote error={error} />
       <div className="hf-row" data-end>
         <Button variant="default" onClick={() => setChosen(undefined)}>

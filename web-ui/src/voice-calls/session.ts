@@ -32,6 +32,8 @@ const TRANSFER_PAUSE_MS = 500;
 
 /** An order has arrived if its link was still alive so long afterwards. */
 const ORDER_ARRIVED_MS = 1_000;
+/** One that has not arrived is too late after so long. */
+const ORDER_AGE_MAX_MS = 20_000;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -73,7 +75,7 @@ export class CallSession {
   /** Who was in the call before the last rejoin. Their video is not new when they return. */
   private rejoining: Participant[] = [];
   /** The host's orders, which are given again if their link was lost just then. */
-  private orders: { frame: ClientFrame; link: Link | null | undefined; sentMs: number }[] = [];
+  private orders: { frame: ClientFrame; link: Link | null | undefined; sentMs: number; givenMs: number }[] = [];
   private aloneChecks = 0;
   private hasJoined = false;
   /** The next join is to another conversation's call, which the user may have been in on another page. */
@@ -182,8 +184,8 @@ export class CallSession {
   }
 
   /** Mutes others, or stops their screen. */
-  order(frame: ClientFrame): void {
-    this.orders.push({ frame, link: this.failover?.joined, sentMs: performance.now() });
+  order(frame: ClientFrame, givenMs = Date.now()): void {
+    this.orders.push({ frame, link: this.failover?.joined, sentMs: performance.now(), givenMs });
     this.send(frame);
   }
 
@@ -217,8 +219,7 @@ export class CallSession {
       keep_mute: !this.isMuteSettled,
       ...this.sending(),
     });
-    for (const earlier of this.orders.splice(0))
-      if ((earlier.link?.heardMs ?? 0) < earlier.sentMs + ORDER_ARRIVED_MS) this.order(earlier.frame);
+    this.repeatOrders();
     if (performance.now() > this.rejoinsUntilMs) this.rejoining = this.state.get().participants;
     if (this.hasJoined) this.rejoinsUntilMs = performance.now() + REJOIN_MS;
     this.hasJoined = true;
@@ -228,6 +229,14 @@ export class CallSession {
     link.peer.sendTracks(this.capture.tracks);
     this.playback.play(link.peer.tracks.voices);
     this.update({ remote: link.peer.tracks, slots: NO_SLOTS, hostId: link.route?.host_user_id ?? null });
+  }
+
+  private repeatOrders(): void {
+    for (const { frame, link, sentMs, givenMs } of this.orders.splice(0)) {
+      if ((link?.heardMs ?? 0) >= sentMs + ORDER_ARRIVED_MS) continue;
+      if (Date.now() - givenMs < ORDER_AGE_MAX_MS) this.order(frame, givenMs);
+      else this.tell("order_lost");
+    }
   }
 
   private sending(): SendState & { hand: boolean } {
