@@ -76,6 +76,7 @@ test("each step of an approval pops up, also on a message that has notified befo
   await marc.read(bot.channel);
   for (const [body, user] of [
     ["first step", marc.id],
+    ["second step", marc.id],
     ["not mine", (await site.admin("GET", "/me")).user.id],
     ["third step", marc.id],
   ]) {

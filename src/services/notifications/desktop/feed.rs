@@ -3,11 +3,11 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::Arc;
 
 use holdfast_base::clock::now_ms;
-use holdfast_core::chat::{desktops, factors};
+use holdfast_core::chat::{buttons, desktops, factors};
 use holdfast_core::ids::{ChannelId, SessionId, UserId};
 use holdfast_core::indexes::threads::Selection;
 use holdfast_core::keys::Key;
@@ -49,8 +49,23 @@ struct Described {
     notification: Notification,
 }
 
+fn hash(value: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(value)
+}
+
+/// Changes when a message is edited, deleted or no longer readable.
 fn digest(message: &rows::Message) -> u64 {
-    BuildHasherDefault::<DefaultHasher>::new().hash_one(&message.body)
+    hash((message.id, message.deleted_ms, message.edited_ms, &message.body))
+}
+
+/// Tells the steps of an approval apart, alike at every node and site.
+fn step(view: &dyn View, note: &Note) -> Result<u64, ViewError> {
+    let place = (note.stream.id, note.seq);
+    match buttons::of_message(view, place, &note.row)?.filter(|actions| actions.concurrent) {
+        // Where each person presses for themself, a bot may update the text after every press.
+        Some(actions) => Ok(hash(Vec::from_iter(actions.buttons.iter().map(|button| &button.id)))),
+        None => buttons::revision(view, place, &note.row),
+    }
 }
 
 /// No message has this `seq`.
@@ -339,11 +354,10 @@ impl Feed {
         let view: &dyn View = self.by.node.projection();
         let call = CallState::of(view, self.ear.user, note)?;
         let is_missed = call == Some(CallState::Missed);
-        let recurs = note.reason == Reason::Press;
-        let suffix = match (is_missed, recurs) {
-            (true, _) => "-missed",
-            (_, true) => "-press",
-            _ => "",
+        let suffix = match note.reason {
+            Reason::Press => format!("-{:x}", step(view, note)?),
+            _ if is_missed => "-missed".to_owned(),
+            _ => String::new(),
         };
         let (id, viewed) = match note.source {
             Source::Plan(id) => (format!("p{id}-{}", note.number), None),
@@ -362,7 +376,6 @@ impl Feed {
             link: if has_sites { by_id() } else { link("", note) },
             at_ms: note.arrived_ms(),
             personal: !is_traffic,
-            recurs,
             silent: call.is_some() && !is_missed || self.is_silent(viewed, (pages::id(note), note.arrived_ms())),
         };
         Ok(Described {
@@ -384,7 +397,6 @@ impl Feed {
             link: format!("/c/{id}"),
             at_ms: added.at_ms,
             personal: true,
-            recurs: false,
             silent: self.is_silent(Some(id), (id.0, added.at_ms)),
         };
         Ok(Some(Described { origin: Origin { source, number: ADDITION }, digest: 0, notification }))
