@@ -315,6 +315,7 @@ step("pasted text is sent as a file as it was copied", async () => {
     }, text);
   }
   assert.ok((await place.field(page).inputValue()).includes("`@id`"), "the first part alone would mention nobody");
+  await button(page, en.writing.long_restore).click();
   await button(page, en.writing.long_send).click();
   const { seq, files } = await sent(place, "");
   assert.equal(await (await call(olivia.token, "GET", `/channels/${place.id}/messages/${seq}/files/${files[0].id}`)).text(), parts.join(""));

@@ -315,8 +315,13 @@ test("a draft can be copied after archiving and after a removal, also one in a t
   await call(ben.token, "DELETE", `${path}/members/${olivia.user.id}`);
   await page.getByText(t.chat.removed_hint).waitFor();
   await shows(drafts);
+  await page.goto(`${URL_BASE}/c/${other}`);
+  await page.getByRole("link", { name: t.drafts.stranded_row }).click();
+  await shows(drafts);
   await button(t.chat.discard).first().click();
   await shows(drafts.slice(1));
+  await button(t.chat.discard).click();
+  await page.getByRole("link", { name: t.drafts.stranded_row }).waitFor({ state: "detached" });
 });
 
 test("an open edit and a bot's form outlast the deletion of their message", async () => {

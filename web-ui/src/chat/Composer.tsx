@@ -158,7 +158,13 @@ export function Composer({ channelId, title, placeholder, onSend, onEditLast }: 
       {writing ? <writing.Preview text={text} /> : null}
       {writing ? <writing.Offers area={area} ime={ime} channelId={channelId} /> : null}
       {writing && tooLong ? (
-        <writing.LongText channelId={channelId} area={area} disabled={wait > 0 || refused} onAttached={sendFiles} />
+        <writing.LongText
+          channelId={channelId}
+          text={text}
+          onText={change}
+          disabled={wait > 0 || refused}
+          onAttached={sendFiles}
+        />
       ) : null}
       <div className="ch-field">
         {isCompact && !isEmbedded ? <div className="ch-voice" ref={setVoiceSlot} /> : null}

@@ -97,7 +97,7 @@ function Outside({ channelId, former }: { channelId: string; former: ChannelEntr
               {t("nav.browse")}
             </Button>
           )}
-          {drafts ? <drafts.StrandedDrafts channelId={channelId} /> : null}
+          {drafts ? <drafts.StrandedDrafts id={channelId} reach="channel" /> : null}
         </div>
       )}
       {outbox.map((item) => (item.channel_id === channelId ? <OutboxRow key={item.client_id} item={item} /> : null))}
@@ -151,7 +151,9 @@ function Opened({ entry }: { entry: ChannelEntry }) {
               {t("chat.peer_disabled")}
             </div>
           ) : null}
-          {drafts && !hasComposer ? <drafts.StrandedDraft place={id} /> : null}
+          {drafts && !hasComposer ? (
+            <drafts.StrandedDrafts id={id} reach={entry.channel.archived ? "edits" : "draft"} />
+          ) : null}
           {hasComposer ? (
             <Composer
               channelId={id}

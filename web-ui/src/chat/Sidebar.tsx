@@ -8,6 +8,7 @@ import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react"
 import { useTranslation } from "react-i18next";
 import type { ChannelEntry } from "../api/types";
 import { useAssistants } from "../assistants/load";
+import { useDrafts } from "../drafts/load";
 import { currentLocale } from "../i18n";
 import { InboxRow } from "../inbox/InboxRow";
 import { useInbox } from "../inbox/load";
@@ -42,6 +43,7 @@ export function Sidebar() {
   const go = useGo();
   const moderation = useModeration();
   const assistants = useAssistants();
+  const drafts = useDrafts();
   const { narrow } = useNav();
   // Loads it in advance.
   useInbox();
@@ -78,6 +80,7 @@ export function Sidebar() {
       ) : (
         <Rows narrow={narrow} />
       )}
+      {drafts ? <drafts.StrandedRow /> : null}
       <OwnerNotices />
       {narrow ? null : (
         <>

@@ -3,7 +3,7 @@ import "./drafts.css";
 
 export { Alike } from "./Alike";
 export { hear, keeperOf, refresh } from "./keeper";
-export { StrandedDraft, StrandedDrafts } from "./Stranded";
+export { StrandedDrafts, StrandedRow } from "./Stranded";
 
 /** Its texts are those of the chat. */
 export const ready = () => Promise.resolve();

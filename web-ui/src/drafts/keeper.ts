@@ -1,7 +1,7 @@
 // Keeps what one is writing the same on all devices: one keeper for each signed-in page. It saves what was typed after a pause and when one
 // leaves a conversation, and gives a field what another device has written, but never while somebody types there.
 import { toApiError } from "../api/errors";
-import { draftIn, draftPlaces, type Seen, saveDraft } from "../store/keep";
+import { draftChannels, draftIn, draftPlaces, type Seen, saveDraft } from "../store/keep";
 import type { LiveStore } from "../store/live";
 import { agree, isSame, NONE } from "./agree";
 import { type Draft, drafts, save } from "./calls";
@@ -34,8 +34,6 @@ export class Keeper {
   private readonly typedMs = new Map<string, number>();
   private readonly timers = new Map<string, ReturnType<typeof setTimeout>>();
   private readonly saving = new Set<string>();
-  /** The channel of each thread that has had a field. The store forgets it when the user leaves that channel. */
-  private readonly channels = new Map<string, string>();
   private heard = new Map<string, Seen>();
 
   constructor(private readonly store: LiveStore) {}
@@ -51,18 +49,15 @@ export class Keeper {
   /** A field is there now. Gives what is to be done when it goes. */
   open(place: string, field: Field): () => void {
     this.fields.set(place, field);
-    const thread = this.store.get().threads[place];
-    if (thread) this.channels.set(place, thread.root.channel_id);
+    const { channels, threads } = this.store.get();
+    const channel = channels[place]?.channel.id ?? threads[place]?.root.channel_id;
+    if (channel) draftChannels.set(place, channel);
     this.settle(place);
     return () => {
       this.fields.delete(place);
       this.typedMs.delete(place);
       this.settle(place);
     };
-  }
-
-  threadsOf(channelId: string): string[] {
-    return [...this.channels].flatMap(([thread, channel]) => (channel === channelId ? thread : []));
   }
 
   typed(place: string): void {

@@ -37,6 +37,8 @@ interface Draft extends Origin {
   taken?: boolean;
   /** The site that `seen` and `sent` refer to. */
   site?: number | undefined;
+  /** The channel of its conversation or thread, which the store forgets when the user is removed from it. */
+  channel?: string | undefined;
 }
 
 /** The name is stored only between two pages of a tab: a copy of the tab gets a name of its own. */
@@ -52,9 +54,11 @@ const written = new Set<string>();
 const shown = new Map<string, { key: string; draft: Draft }>();
 /** The drafts of this page: storage may be full or forbidden. */
 const own = new Map<string, Draft>();
+/** The channel of each conversation and thread that has had a message box in this page. */
+export const draftChannels = new Map<string, string>();
 
 onSessionEnd(() => {
-  for (const held of [written, shown, own]) held.clear();
+  for (const held of [written, shown, own, draftChannels]) held.clear();
 });
 
 const draftPlace = (userId: string, place: string) => `holdfast.draft.${userId}.${place}@`;
@@ -101,11 +105,28 @@ export function draftPlaces(userId: string): string[] {
   return keys.map((key) => key.slice(begin.length, -end.length));
 }
 
+/** The conversation or thread of a place. That of an edit is `STREAM.edit.MESSAGE`. */
+export const streamOf = (place: string): string => place.split(".")[0] ?? place;
+
+/** The places in which any tab has a draft, each with its channel. */
+export function storedDrafts(userId: string): Map<string, string> {
+  const begin = `holdfast.draft.${userId}.`;
+  const found = new Map<string, string>();
+  for (const key of sessionData.storedKeys().filter((key) => key.startsWith(begin))) {
+    const draft = readDraft(key);
+    if (draft?.channel && draft.text && !draft.taken)
+      found.set(key.slice(begin.length, key.lastIndexOf("@")), draft.channel);
+  }
+  return found;
+}
+
 export function saveDraft(userId: string, place: string, text: string, origin: Origin = draftIn(userId, place)): void {
   if (!mayStore(userId)) return;
   const prefix = draftPlace(userId, place);
   const { seen, sent } = origin;
   const draft: Draft = { text, ms: Date.now(), ...(seen?.body ? { seen } : {}), ...(sent ? { sent } : {}) };
+  const channel = draftChannels.get(streamOf(place)) ?? readDraft(prefix + tab)?.channel;
+  if (channel) draft.channel = channel;
   const site = currentSite();
   if (site !== null) draft.site = site;
   const left = Object.entries(draftIn(userId, place).left ?? {}).filter(([at]) => !seen || Number(at) !== site);

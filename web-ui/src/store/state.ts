@@ -4,7 +4,7 @@ import type { ChannelEntry, May, Message, Notification, Poll, PollState, Setting
 import type { LinkStatus } from "../realtime/socket";
 import type { ItemOrigin } from "../sites/refs";
 import { callRecordOf } from "../voice-calls/message";
-import { endsByReading, isPersonal, isPlan } from "./notifications";
+import { isPersonal, isPlan } from "./notifications";
 import { pollOf } from "./polls";
 import type { Timeline } from "./timeline";
 
@@ -258,11 +258,16 @@ export const mutedMentions = ({ member, mentioned_seqs = [] }: ChannelEntry): nu
 /** The numbers of the unread messages of a conversation or thread that are for the user in person, the oldest first. */
 export function unreadForUser(state: LiveState, id: string): number[] {
   const entry = entryOf(state, id);
+  if (!entry) return [];
+  const isQuoted = (seq: number) =>
+    state.timelines[id]?.messages.find((message) => message.seq === seq)?.quote?.sender_id === state.me.id;
   // Every reply in a followed thread notifies.
   const isForUser = (item: Notification) =>
-    isPersonal(item) && endsByReading(item) && !(item.root && item.reason === "reply");
-  const own = state.notifications.filter((item) => item.channel_id === id && isForUser(item));
-  return [...own.map(({ seq }) => seq), ...(entry ? mutedMentions(entry) : [])].sort((a, b) => a - b);
+    isPersonal(item) && !isPlan(item) && (!item.root || item.reason !== "reply" || isQuoted(item.seq));
+  const own = state.notifications.filter(
+    (item) => item.channel_id === id && item.seq > entry.member.read_seq && isForUser(item),
+  );
+  return [...own.map(({ seq }) => seq), ...mutedMentions(entry)].sort((a, b) => a - b);
 }
 
 /** How many unread messages of a conversation are for this user in person. */

@@ -157,7 +157,7 @@ function Opened({ entry, title, root, at, writes }: OpenedProps) {
             onEditLast={editLast}
           />
         ) : drafts ? (
-          <drafts.StrandedDraft place={id} />
+          <drafts.StrandedDrafts id={id} reach="edits" />
         ) : null}
       </div>
     </div>

@@ -9,7 +9,6 @@ import { useStore } from "../../store/live";
 import { Icon } from "../../ui/icons";
 import { typeText } from "../format";
 import { formattedPaste, plainPaste } from "./markdown";
-import { notePaste } from "./originals";
 import { pastedPictures } from "./pictures";
 
 /** What was last copied in a message box. It is the writer's own, with its mentions. */
@@ -20,7 +19,6 @@ interface Converted {
   from: number;
   to: number;
   plain: string;
-  original: string;
   /** The whole text afterwards. */
   result: string;
 }
@@ -118,9 +116,8 @@ function PastedText({ area, value }: Props) {
       if (markdown === text) return;
       event.preventDefault();
       typeText(box, markdown);
-      if (text !== "") notePaste(box, markdown, text);
       if (text !== "" && markdown.trim() !== plain.trim())
-        setConverted({ from, to: from + markdown.length, plain, original: text, result: box.value });
+        setConverted({ from, to: from + markdown.length, plain, result: box.value });
     };
     const listeners = { keydown: onKey, keyup: onKey, copy: onCopy, cut: onCopy, paste: onPaste };
     const entries = Object.entries(listeners) as [string, EventListener][];
@@ -131,16 +128,11 @@ function PastedText({ area, value }: Props) {
   }, [area, bytesMax]);
 
   if (converted?.result !== value) return null;
-  const { from, to, plain, original } = converted;
-  const pastePlain = () => {
-    if (!area.current) return;
-    typeText(area.current, plain, from, to);
-    notePaste(area.current, plain, original);
-  };
+  const { from, to, plain } = converted;
   return (
     <div className="wr-pasted" role="status">
       {t("writing.pasted")}
-      <button type="button" onClick={pastePlain}>
+      <button type="button" onClick={() => area.current && typeText(area.current, plain, from, to)}>
         {t("writing.paste_plain")}
       </button>
     </div>

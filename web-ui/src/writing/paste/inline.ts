@@ -38,6 +38,11 @@ export const withoutMentions = (markdown: string): string =>
     mention ? `\`${mention}\`` : stray ? GRAVE : found,
   );
 
+const PROTECTED = new RegExp(`\`(${MENTIONS})\``, "gu");
+
+/** Undoes `withoutMentions`. It cannot tell the backticks that a text had before, so only the user may ask for it. */
+export const withMentions = (markdown: string): string => markdown.replace(PROTECTED, "$1").replaceAll(GRAVE, "`");
+
 function codeSpan(text: string): string {
   const longest = Math.max(0, ...(text.match(/`+/g) ?? []).map((ticks) => ticks.length));
   const [ticks, pad] = ["`".repeat(longest + 1), longest > 0 ? " " : ""];
