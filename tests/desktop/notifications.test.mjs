@@ -80,7 +80,7 @@ test("each step of an approval pops up, also on a message that has notified befo
     ["not mine", (await site.admin("GET", "/me")).user.id],
     ["third step", marc.id],
   ]) {
-    const actions = { user_ids: [user], buttons: [{ id: "yes", label: "Approve" }] };
+    const actions = { user_ids: [user], buttons: [{ id: body === "second step" ? "sign" : "yes", label: "Approve" }] };
     sent = await site.api(
       bot.token,
       "PATCH",

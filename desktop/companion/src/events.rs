@@ -71,6 +71,8 @@ pub(crate) struct Notification {
     pub(crate) link: String,
     pub(crate) at_ms: u64,
     pub(crate) personal: bool,
+    #[serde(default)]
+    pub(crate) recurs: bool,
     pub(crate) silent: bool,
 }
 

@@ -88,7 +88,7 @@ impl Inbox {
         let known = self.waiting.iter().position(|known| known.id == item.id);
         let is_later = |other: &Notification| other.conversation == item.conversation && other.at_ms >= item.at_ms;
         let was_left_out = self.was_full && self.is_listing() && self.waiting.iter().any(is_later);
-        if self.see(&item.id) && known.is_none() && (is_quiet || !item.silent) && !was_left_out {
+        if (self.see(&item.id) || item.recurs) && known.is_none() && (is_quiet || !item.silent) && !was_left_out {
             self.fresh.push(item.id.clone());
         }
         self.unconfirmed.remove(&item.id);
@@ -181,6 +181,18 @@ mod tests {
             inbox.end_list();
         }
         assert_eq!(Vec::from_iter(inbox.take_fresh().into_iter().map(|item| item.at_ms)), [600]);
+    }
+
+    #[test]
+    fn an_approval_is_news_again_after_it_was_cleared() {
+        let (mut inbox, approval) = (Inbox::default(), Notification { recurs: true, ..waiting("1-press", 1) });
+        for (is_cleared, expected) in [(false, 2), (false, 0), (true, 1)] {
+            if is_cleared {
+                ["1-press", "2"].into_iter().for_each(|id| inbox.clear(id));
+            }
+            [approval.clone(), waiting("2", 2)].into_iter().for_each(|item| inbox.add(item, false));
+            assert_eq!(inbox.take_fresh().len(), expected);
+        }
     }
 
     fn waiting(id: &str, at_ms: u64) -> Notification {

@@ -65,6 +65,8 @@ pub(super) struct Notification {
     pub(super) at_ms: u64,
     /// It is for the user in person, unlike the other messages of a channel.
     pub(super) personal: bool,
+    /// It is news each time that it comes after a `clear`, as the next step of an approval is.
+    pub(super) recurs: bool,
     /// It needs no pop-up.
     pub(super) silent: bool,
 }

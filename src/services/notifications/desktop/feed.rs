@@ -58,14 +58,12 @@ fn digest(message: &rows::Message) -> u64 {
     hash((message.id, message.deleted_ms, message.edited_ms, &message.body))
 }
 
-/// Tells the steps of an approval apart, alike at every node and site.
+/// Tells the steps of an approval apart, alike at every node and site. A change of the text alone is no new step.
 fn step(view: &dyn View, note: &Note) -> Result<u64, ViewError> {
-    let place = (note.stream.id, note.seq);
-    match buttons::of_message(view, place, &note.row)?.filter(|actions| actions.concurrent) {
-        // Where each person presses for themself, a bot may update the text after every press.
-        Some(actions) => Ok(hash(Vec::from_iter(actions.buttons.iter().map(|button| &button.id)))),
-        None => buttons::revision(view, place, &note.row),
-    }
+    let Some(actions) = buttons::of_message(view, (note.stream.id, note.seq), &note.row)? else { return Ok(0) };
+    let ids = Vec::from_iter(actions.buttons.iter().map(|button| &button.id));
+    // Where each person presses for themself, a bot may shorten the list after every press.
+    Ok(hash((ids, actions.user_ids.as_ref().filter(|_| !actions.concurrent))))
 }
 
 /// No message has this `seq`.
@@ -342,11 +340,11 @@ impl Feed {
         }
     }
 
-    fn is_silent(&self, viewed: Option<ChannelId>, on_page: (u64, u64)) -> bool {
+    fn is_silent(&self, viewed: Option<ChannelId>, on_page: Option<(u64, u64)>) -> bool {
         let page = self.by.phones.page_report(self.ear.session);
         let is_viewed = viewed.is_some_and(|id| page.viewing.contains(&id)) && now_ms() < page.viewing_until_ms;
         self.status.as_ref().is_some_and(|status| status.quiet)
-            || page.notified.contains(&on_page)
+            || on_page.is_some_and(|shown| page.notified.contains(&shown))
             || is_viewed && self.by.hub.is_online(self.ear.user)
     }
 
@@ -368,6 +366,9 @@ impl Feed {
         let by_id = || format!("/c/{}?id={}-{}", note.stream.channel.id, note.stream.id, note.row.id);
         let is_traffic =
             note.reason == Reason::Channel || note.reason == Reason::Direct && note.stream.channel.is_group();
+        let recurs = note.reason == Reason::Press;
+        // A page reports the message, so what it has shown may be an earlier step.
+        let on_page = (!recurs || note.row.edits == 0).then(|| (pages::id(note), note.arrived_ms()));
         let notification = Notification {
             id,
             conversation: note.source.to_string(),
@@ -376,7 +377,8 @@ impl Feed {
             link: if has_sites { by_id() } else { link("", note) },
             at_ms: note.arrived_ms(),
             personal: !is_traffic,
-            silent: call.is_some() && !is_missed || self.is_silent(viewed, (pages::id(note), note.arrived_ms())),
+            recurs,
+            silent: call.is_some() && !is_missed || self.is_silent(viewed, on_page),
         };
         Ok(Described {
             origin: Origin { source: note.source, number: note.number },
@@ -397,7 +399,8 @@ impl Feed {
             link: format!("/c/{id}"),
             at_ms: added.at_ms,
             personal: true,
-            silent: self.is_silent(Some(id), (id.0, added.at_ms)),
+            recurs: false,
+            silent: self.is_silent(Some(id), Some((id.0, added.at_ms))),
         };
         Ok(Some(Described { origin: Origin { source, number: ADDITION }, digest: 0, notification }))
     }
