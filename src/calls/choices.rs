@@ -20,6 +20,8 @@ pub(crate) struct Orders {
 struct Participant {
     /// The hash of the last join's. `None`: the user has been in the call only at an earlier node, and the log does not say.
     device: Option<u64>,
+    /// When the user chose that device, in Unix milliseconds.
+    chosen_ms: u64,
     /// What that page has said last at this node.
     said: Option<Sending>,
     orders: Orders,
@@ -30,18 +32,21 @@ pub(crate) struct Choices(HashMap<UserId, Participant>);
 
 impl Choices {
     pub(crate) fn from_log(logged: &[RejoinTerms]) -> Self {
-        let participant = |&RejoinTerms { user, device, mute, stop_screen, is_replaced }| {
-            (UserId(user), Participant { device, said: None, orders: Orders { mute, stop_screen, is_replaced } })
+        let participant = |&RejoinTerms { user, device, mute, stop_screen, is_replaced, chosen_ms }| {
+            (
+                UserId(user),
+                Participant { device, chosen_ms, said: None, orders: Orders { mute, stop_screen, is_replaced } },
+            )
         };
         Self(logged.iter().map(participant).collect())
     }
 
     /// Terms that the log lacks. Orders to devices that are known to be on come first.
     pub(crate) fn unlogged(&self, logged: &[RejoinTerms]) -> Option<RejoinTerms> {
-        let current = self.0.iter().map(|(user, &Participant { device, said, orders })| {
+        let current = self.0.iter().map(|(user, &Participant { device, chosen_ms, said, orders })| {
             let Orders { mute, stop_screen, is_replaced } = orders;
             let is_urgent = said.is_some_and(|said| orders.apply(said) != said);
-            (RejoinTerms { user: user.0, device, mute, stop_screen, is_replaced }, is_urgent)
+            (RejoinTerms { user: user.0, device, mute, stop_screen, is_replaced, chosen_ms }, is_urgent)
         });
         current
             .filter(|(terms, _)| !logged.contains(terms))
@@ -52,6 +57,17 @@ impl Choices {
     /// Whether the user has joined on another device since, also if they have hung up there.
     pub(crate) fn is_displaced(&self, user: UserId, device: &str) -> bool {
         self.0.get(&user).and_then(|one| one.device).is_some_and(|last| last != device_hash(device))
+    }
+
+    /// Whether the user has chosen another device while this one was still connecting. A time after `now_ms` is of a wrong clock.
+    pub(crate) fn is_overtaken(&self, user: UserId, device: &str, waited_ms: u64, now_ms: u64) -> bool {
+        let since_the_click = now_ms.saturating_sub(waited_ms) + 1..=now_ms;
+        self.is_displaced(user, device) && self.0.get(&user).is_some_and(|one| since_the_click.contains(&one.chosen_ms))
+    }
+
+    /// Notes when the user chose the device of their last join.
+    pub(crate) fn set_chosen(&mut self, user: UserId, chosen_ms: u64) {
+        self.0.entry(user).or_default().chosen_ms = chosen_ms;
     }
 
     pub(crate) fn has_joined_here(&self, user: UserId) -> bool {
@@ -78,7 +94,8 @@ impl Choices {
     }
 
     pub(crate) fn join(&mut self, user: UserId, device: &str, said: Sending, orders: Orders) {
-        self.0.insert(user, Participant { device: Some(device_hash(device)), said: Some(said), orders });
+        let one = self.0.entry(user).or_default();
+        *one = Participant { device: Some(device_hash(device)), said: Some(said), orders, ..*one };
     }
 
     /// Notes what a page says, and returns what it may send. An order holds until the page has said that the device is off.
@@ -138,6 +155,18 @@ mod tests {
         assert_eq!(choices.unlogged(&[terms]), Some(RejoinTerms { mute: false, stop_screen: false, ..terms }));
         choices.order(USER, BOTH);
         assert_eq!(choices.unlogged(&[]), Some(terms), "a page that is cut off may have unmuted since");
+    }
+
+    #[test]
+    fn a_join_that_arrives_after_a_later_one_is_overtaken() {
+        let mut choices = Choices::default();
+        choices.join(USER, "phone", OFF, Orders::default());
+        choices.set_chosen(USER, 5_000);
+        let next = Choices::from_log(choices.unlogged(&[]).as_slice());
+        let joins =
+            [("laptop", 7_000, 9_000), ("laptop", 1_000, 9_000), ("phone", 7_000, 9_000), ("laptop", 1_000, 2_000)];
+        let overtaken = joins.map(|(device, waited_ms, now_ms)| next.is_overtaken(USER, device, waited_ms, now_ms));
+        assert_eq!(overtaken, [true, false, false, false]);
     }
 
     #[test]

@@ -124,8 +124,8 @@ impl<'a> Link<'a> {
 
     async fn handle(&mut self, request: Request) -> Result<(), End> {
         let control = match request {
-            Request::Join { device, rejoin, keep_mute, sending } if self.joined.is_none() => {
-                return self.join(device, (rejoin, keep_mute), sending).await;
+            Request::Join { device, rejoin, keep_mute, waited_ms, sending } if self.joined.is_none() => {
+                return self.join(device, Arrival { rejoin, keep_mute, waited_ms }, sending).await;
             }
             Request::Hello { .. } | Request::Join { .. } => {
                 return Err(ApiError::invalid_body("hello and join are sent once".to_owned()).into());
@@ -135,7 +135,9 @@ impl<'a> Link<'a> {
             }
             Request::View(view) => Control::View(view),
             // A host or moderator who has just lost that role stays in the call.
-            Request::Mute { .. } | Request::MuteOthers | Request::StopScreen { .. } if !self.leads()? => return Ok(()),
+            Request::Mute { .. } | Request::MuteOthers | Request::StopScreen { .. } if !self.leads()? => {
+                return self.socket.send(Notice::Ordered { accepted: false }).await;
+            }
             Request::Mute { user_id } => {
                 self.order(MUTE, |user, _| user.to_string() == user_id);
                 Control::Mute(user_id)
@@ -154,7 +156,9 @@ impl<'a> Link<'a> {
                 return Err(End::Closed);
             }
         };
-        Ok(self.media.control(control).await.map_err(media_error)?)
+        let is_order = matches!(control, Control::Mute(_) | Control::MuteOthers | Control::StopScreen(_));
+        self.media.control(control).await.map_err(media_error)?;
+        if is_order { self.socket.send(Notice::Ordered { accepted: true }).await } else { Ok(()) }
     }
 
     /// `None` before the join.
@@ -203,7 +207,8 @@ impl<'a> Link<'a> {
         Ok(())
     }
 
-    async fn join(&mut self, device: String, (rejoin, keep_mute): (bool, bool), said: Sending) -> Result<(), End> {
+    async fn join(&mut self, device: String, arrival: Arrival, said: Sending) -> Result<(), End> {
+        let (Arrival { rejoin, keep_mute, waited_ms }, now_ms) = (arrival, holdfast_base::clock::now_ms());
         let app = &self.calls.app;
         let Grant { caller, participants_max, call } = self.credentials.check(app)?;
         let (call, _) = call.ok_or_else(|| ApiError::invalid_body("a test call cannot be joined".to_owned()))?;
@@ -224,7 +229,9 @@ impl<'a> Link<'a> {
                 )
                 .into());
             }
-            if rejoin && attendance.choices.is_displaced(user, &device) {
+            if rejoin && attendance.choices.is_displaced(user, &device)
+                || attendance.choices.is_overtaken(user, &device, waited_ms, now_ms)
+            {
                 return Err(media_error(MediaError::Replaced).into());
             }
             let keeps_mute = keep_mute && !said.muted && attendance.choices.was_muted(user);
@@ -238,7 +245,12 @@ impl<'a> Link<'a> {
         self.media.join(join).await.map_err(media_error)?;
         self.calls.attendance.lock().entry(call.id).or_default().arrive(user);
         self.joined = Some((call.id, user));
-        self.with_attendance(|attendance, _| attendance.choices.join(user, &own_device, said, orders));
+        self.with_attendance(|attendance, _| {
+            attendance.choices.join(user, &own_device, said, orders);
+            if !rejoin {
+                attendance.choices.set_chosen(user, now_ms.saturating_sub(waited_ms));
+            }
+        });
         if orders.mute {
             self.socket.send(Notice::Muted { kept: keeps_mute }).await?;
         }
@@ -250,6 +262,14 @@ impl<'a> Link<'a> {
         }
         Ok(())
     }
+}
+
+/// How a join came about; the fields are those of [`Request::Join`].
+#[derive(Clone, Copy)]
+struct Arrival {
+    rejoin: bool,
+    keep_mute: bool,
+    waited_ms: u64,
 }
 
 impl Drop for Link<'_> {

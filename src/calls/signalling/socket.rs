@@ -39,6 +39,9 @@ pub(super) enum Request {
         rejoin: bool,
         #[serde(default)]
         keep_mute: bool,
+        /// How long ago the user chose to join.
+        #[serde(default)]
+        waited_ms: u64,
         #[serde(flatten)]
         sending: Sending,
     },
@@ -82,6 +85,10 @@ pub(super) enum Notice<'a> {
     },
     ScreenReplaced {
         stopped: bool,
+    },
+    /// The answer to each `Mute`, `MuteOthers` and `StopScreen`.
+    Ordered {
+        accepted: bool,
     },
     Stalled {
         stalled: bool,

@@ -116,7 +116,14 @@ impl VoiceCallCommand {
                 | Action::Appoint(_)
                 | Action::Ring(_)
                 | Action::Close(())
-                | Action::SetRejoin(RejoinTerms { user: _, device: _, mute: _, stop_screen: _, is_replaced: _ }),
+                | Action::SetRejoin(RejoinTerms {
+                    user: _,
+                    device: _,
+                    mute: _,
+                    stop_screen: _,
+                    is_replaced: _,
+                    chosen_ms: _,
+                }),
             ) => {
                 return facts("voice_call", 7, Late::Gone);
             }

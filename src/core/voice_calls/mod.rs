@@ -229,7 +229,14 @@ pub(crate) fn samples() -> Vec<(&'static str, Key, rows::Value)> {
     let settings = CallSettings { version: 2, enabled: true, calls_max: 20, participants_max: 10, allow_apps: true };
     let call = LiveCall { seq: 300, host: 2, generation: 3, answered_ms: 1_800_000_000_000, removed: vec![7] };
     let ringing = vec![row::Ring { user: 4, by: 8, at_ms: 1_800_000_001_000 }];
-    let rejoins = vec![row::RejoinTerms { user: 6, device: Some(3), mute: true, stop_screen: true, is_replaced: true }];
+    let rejoins = vec![row::RejoinTerms {
+        user: 6,
+        device: Some(3),
+        mute: true,
+        stop_screen: true,
+        is_replaced: true,
+        chosen_ms: 1_800_000_000_500,
+    }];
     let meeting = Meeting { host_user: 8, present: vec![8, 6], ringing, rejoins };
     vec![
         ("call_settings", Key::CallSettings, settings.into()),

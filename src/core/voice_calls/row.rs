@@ -83,6 +83,9 @@ pub struct RejoinTerms {
     /// The reason for that is another's screen.
     #[prost(bool, tag = "5")]
     pub is_replaced: bool,
+    /// When the user chose to join on that device, in Unix milliseconds.
+    #[prost(uint64, tag = "6")]
+    pub chosen_ms: u64,
 }
 
 /// A fixed-size ID for the device name that a page has chosen.

@@ -12,7 +12,14 @@ pub(crate) fn sample() -> Command {
 
 /// The other actions, with their names in the fixture.
 pub(super) fn actions(id: u64) -> [(&'static str, Command); 12] {
-    let terms = RejoinTerms { user: id, device: Some(3), mute: true, stop_screen: true, is_replaced: true };
+    let terms = RejoinTerms {
+        user: id,
+        device: Some(3),
+        mute: true,
+        stop_screen: true,
+        is_replaced: true,
+        chosen_ms: 1_800_000_000_500,
+    };
     [
         ("voice_call_join", Action::Join(())),
         ("voice_call_decline", Action::Decline(())),

@@ -193,7 +193,8 @@ step("the host's mute and the last device outlast a restart, and an order during
   await li.reads(zh.calls.errors.joined_elsewhere);
   await li.hasReleasedDevices();
   restoreOffice();
-  await olivia.hears(phone);
+  await olivia.page.locator('.vc-bar[data-status="connected"]').waitFor();
+  await phone.hears(olivia);
   await Promise.all([phone, olivia].map((one) => one.control("leave")));
   await phone.page.context().close();
 });

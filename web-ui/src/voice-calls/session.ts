@@ -30,9 +30,7 @@ const RING_MS = 45_000;
 const TRANSFER_ATTEMPTS = 10;
 const TRANSFER_PAUSE_MS = 500;
 
-/** An order has arrived if its link was still alive so long afterwards. */
-const ORDER_ARRIVED_MS = 1_000;
-/** One that has not arrived is too late after so long. */
+/** An order that was lost is too late after so long. */
 const ORDER_AGE_MAX_MS = 20_000;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -46,7 +44,8 @@ export interface EnterOptions {
 
 export class CallSession {
   readonly state = shared(FIRST_STATE);
-  readonly ringsUntilMs = Date.now() + RING_MS;
+  private readonly chosenMs = Date.now();
+  readonly ringsUntilMs = this.chosenMs + RING_MS;
   private readonly peers = new PeerPool();
   private readonly capture = new Capture(
     () => this.sendTracks(),
@@ -74,8 +73,8 @@ export class CallSession {
   private rejoinsUntilMs = 0;
   /** Who was in the call before the last rejoin. Their video is not new when they return. */
   private rejoining: Participant[] = [];
-  /** The host's orders, which are given again if their link was lost just then. */
-  private orders: { frame: ClientFrame; link: Link | null | undefined; sentMs: number; givenMs: number }[] = [];
+  /** The host's orders that the server has not answered, the oldest first. */
+  private orders: { frame: ClientFrame; givenMs: number }[] = [];
   private aloneChecks = 0;
   private hasJoined = false;
   /** The next join is to another conversation's call, which the user may have been in on another page. */
@@ -185,7 +184,7 @@ export class CallSession {
 
   /** Mutes others, or stops their screen. */
   order(frame: ClientFrame, givenMs = Date.now()): void {
-    this.orders.push({ frame, link: this.failover?.joined, sentMs: performance.now(), givenMs });
+    this.orders.push({ frame, givenMs });
     this.send(frame);
   }
 
@@ -217,6 +216,7 @@ export class CallSession {
       device: this.device,
       rejoin: this.hasJoined && !this.isTransferring,
       keep_mute: !this.isMuteSettled,
+      waited_ms: this.hasJoined ? 0 : Math.max(0, Date.now() - this.chosenMs),
       ...this.sending(),
     });
     this.repeatOrders();
@@ -232,8 +232,7 @@ export class CallSession {
   }
 
   private repeatOrders(): void {
-    for (const { frame, link, sentMs, givenMs } of this.orders.splice(0)) {
-      if ((link?.heardMs ?? 0) >= sentMs + ORDER_ARRIVED_MS) continue;
+    for (const { frame, givenMs } of this.orders.splice(0)) {
       if (Date.now() - givenMs < ORDER_AGE_MAX_MS) this.order(frame, givenMs);
       else this.tell("order_lost");
     }
@@ -268,6 +267,9 @@ export class CallSession {
     } else if (frame.type === "screen_replaced") {
       this.capture.stop("screen");
       this.tell(frame.stopped ? "screen_stopped" : "screen_replaced");
+    } else if (frame.type === "ordered") {
+      this.orders.shift();
+      if (!frame.accepted) this.tell("order_lost");
     } else if (frame.type === "transfer") void this.follow(frame.call);
   }
 

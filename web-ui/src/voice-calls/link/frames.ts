@@ -66,6 +66,7 @@ export type CallFrame =
   | { type: "participants"; items: Participant[] }
   | ({ type: "slots" } & Slots)
   | { type: "muted"; kept?: boolean }
+  | { type: "ordered"; accepted: boolean }
   | { type: "screen_replaced"; stopped?: boolean }
   | { type: "transfer"; call: CallId; by: string };
 
@@ -79,7 +80,14 @@ export type ServerFrame =
 
 export type ClientFrame =
   | ({ type: "hello"; token: string | null; sdp: string } & Hello)
-  | ({ type: "join"; device: string; rejoin: boolean; keep_mute: boolean; hand: boolean } & SendState)
+  | ({
+      type: "join";
+      device: string;
+      rejoin: boolean;
+      keep_mute: boolean;
+      waited_ms: number;
+      hand: boolean;
+    } & SendState)
   | ({ type: "state"; hand: boolean } & SendState)
   | ({ type: "view" } & View)
   | { type: "mute" | "stop_screen"; user_id: string }
