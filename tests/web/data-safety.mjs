@@ -313,7 +313,7 @@ step("a restore leaves a checklist", async () => {
   rmSync(`${first.folder}/data`, { recursive: true });
   command(first, "restore", "--from", `${SHARE}-away`);
   rmSync(`${first.folder}/data/run/address`, { force: true });
-  first.run(`./holdfast serve --listen 127.0.0.1:${first.port}`);
+  first.run(`exec ./holdfast serve --listen 127.0.0.1:${first.port}`);
   await first.listening();
   const signIn = async (proof) => (await ask(null, "POST", "/login", { ...proof, device: "test" })).token;
   desk = await open(await signIn({ username: "olivia", password: NEW_PASSWORD, code: recoveryCodes.pop() }));
@@ -329,6 +329,7 @@ step("a restore leaves a checklist", async () => {
 
 step("a large file is removed while the disk is full", async () => {
   first.kill();
+  await until("the server has ended", () => first.child.signalCode);
   rmSync(`${first.folder}/data/run/address`);
   const reserve = "HOLDFAST_STORAGE_DISK_RESERVE_MIB=1048576 HOLDFAST_STORAGE_DISK_RESERVE_PERCENT=50";
   first.run(`${reserve} ./holdfast serve --listen 127.0.0.1:${first.port}`);
