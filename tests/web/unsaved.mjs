@@ -308,7 +308,7 @@ test("a draft can be copied after archiving and after a removal, also one in a t
   const archive = async (archived) =>
     ask(ben.token, "PATCH", path, { archived }, { "if-match": `"${(await ask(ben.token, "GET", path)).channel.version}"` });
   await archive(true);
-  await shows(drafts);
+  await shows([...drafts, drafts[1]]);
   await audit(page, "stranded drafts", until);
   await archive(false);
   await shows([]);

@@ -152,7 +152,7 @@ function Opened({ entry }: { entry: ChannelEntry }) {
             </div>
           ) : null}
           {drafts && !hasComposer ? (
-            <drafts.StrandedDrafts id={id} reach={entry.channel.archived ? "edits" : "draft"} />
+            <drafts.StrandedDrafts id={id} reach={entry.channel.archived ? "channel" : "draft"} />
           ) : null}
           {hasComposer ? (
             <Composer

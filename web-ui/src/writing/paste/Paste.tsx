@@ -109,10 +109,11 @@ function PastedText({ area, value }: Props) {
       const [before, after] = [written.slice(0, from), written.slice(selectionEnd)];
       const isInCodeSpan = before.slice(before.lastIndexOf("\n") + 1).split("`").length % 2 === 0;
       // Such a text can only be sent as a file, which must have it as it was copied.
-      const isTooLong = byteLength(before + text + after) > bytesMax;
-      if (isTooLong || isInCodeSpan || (html === "" && text === copiedHere)) return;
+      const fits = (pasted: string) => byteLength(before + pasted + after) <= bytesMax;
+      if (!fits(text) || isInCodeSpan || (html === "" && text === copiedHere)) return;
       const plain = plainPaste(text);
-      const markdown = (wantsPlain ? null : formattedPaste({ html, text }, { before, after })) ?? plain;
+      const formatted = wantsPlain ? null : formattedPaste({ html, text }, { before, after });
+      const markdown = formatted !== null && fits(formatted) ? formatted : plain;
       if (markdown === text) return;
       event.preventDefault();
       typeText(box, markdown);
