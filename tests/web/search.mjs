@@ -231,10 +231,8 @@ test("an input method composes undisturbed", async () => {
 test("a lost connection is said, and the search goes on by itself", async () => {
   const page = await signedIn();
   await openChannel(page, "general");
-  // The search itself loads after the first page.
-  await page.waitForLoadState("networkidle");
-  await page.context().setOffline(true);
   await search(page);
+  await page.context().setOffline(true);
   await page.keyboard.type("备份");
   await page.getByRole("dialog").getByRole("alert").waitFor();
   await page.context().setOffline(false);
