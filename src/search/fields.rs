@@ -1,25 +1,20 @@
-//! What the index keeps of a message, and how a text becomes terms. A change here makes the indexes of earlier builds useless: see
+//! What the index keeps of a message. A change here makes the indexes of earlier builds useless: see
 //! [`FORMAT`].
 
 use holdfast_core::ids::ChannelId;
 use holdfast_core::rows;
 use tantivy::schema::{FAST, Field, INDEXED, IndexRecordOption, Schema, TextFieldIndexing, TextOptions};
-use tantivy::tokenizer::{Token, TokenStream, Tokenizer, TokenizerManager};
-use tantivy::{Index, IndexSettings, IndexSortByField, Order, TantivyDocument, Term};
+use tantivy::{IndexSettings, IndexSortByField, Order, Term};
 
 use super::attached::Attached;
-use super::contents::contents;
+use super::contents::{Mark, contents};
 use super::numbers::Numbers;
 use super::order::time_key;
-use super::terms::indexed;
-use super::units::Units;
 
 /// Grows with every change of the fields, of the units of texts and of what messages have: an index of another one is made anew.
 pub(super) const FORMAT: u32 = 5;
 
-/// What a document needs beside its text. The library would reserve 1 KB for each of the thousands that wait.
-const DOCUMENT_NUMBERS_BYTES: usize = 80;
-/// The name of our tokenizer in the schema.
+/// Stands in the stored schema for [`terms`](super::terms). Tantivy tokenises nothing.
 const TOKENIZER: &str = "units";
 /// The library's own for a text that is one term.
 const WHOLE: &str = "raw";
@@ -80,78 +75,59 @@ impl Fields {
         Term::from_field_u64(self.id, id)
     }
 
+    /// The fields that are columns, each with its value for a message.
+    pub(super) fn columns(&self) -> [(Field, ValueOf); 6] {
+        [
+            (self.time, |message| message.time),
+            (self.id_offset, |message| message.time.wrapping_sub(message.id)),
+            (self.channel, |message| message.channel),
+            (self.thread, |message| message.thread),
+            (self.sender, |message| message.sender),
+            (self.seq, |message| message.seq),
+        ]
+    }
+}
+
+type ValueOf = fn(&Columns) -> u64;
+
+/// The numbers of a message, as [`Fields`] describes them.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Columns {
+    pub(super) id: u64,
+    pub(super) time: u64,
+    pub(super) channel: u64,
+    pub(super) thread: u64,
+    pub(super) sender: u64,
+    pub(super) seq: u64,
+}
+
+/// A message on its way into the index.
+pub(super) struct Document {
+    pub(super) columns: Columns,
+    pub(super) texts: Vec<String>,
+    pub(super) marks: Vec<Mark>,
+}
+
+impl Document {
     /// What the index keeps of a message; `None` when there is nothing to find in it. Its place has a channel or a thread of `channel`.
-    pub(super) fn document(
-        &self,
+    pub(super) fn of(
         (channel, (stream, seq)): (ChannelId, (ChannelId, u64)),
         (message, files): (&rows::Message, &[Attached]),
         numbers: &Numbers,
-    ) -> Option<TantivyDocument> {
+    ) -> Option<Self> {
         let contents = contents(message, files);
         if contents.texts.is_empty() {
             return None;
         }
-        let mut document = TantivyDocument::with_capacity(message.body.len() + DOCUMENT_NUMBERS_BYTES);
-        contents.texts.iter().for_each(|text| document.add_text(self.text, text));
-        contents.marks.iter().for_each(|mark| document.add_text(self.mark, mark.term()));
-        document.add_u64(self.id, message.id);
-        let time = time_key(message);
-        document.add_u64(self.time, time);
-        document.add_u64(self.id_offset, time.wrapping_sub(message.id));
-        document.add_u64(self.channel, numbers.number(channel.0).into());
-        let thread = (stream != channel).then(|| u64::from(numbers.number(stream.0)) + 1);
-        document.add_u64(self.thread, thread.unwrap_or_default());
-        document.add_u64(self.sender, numbers.number(message.sender).into());
-        document.add_u64(self.seq, seq);
-        Some(document)
-    }
-}
-
-/// Teaches an index how texts become terms.
-pub(super) fn teach(index: &mut Index) {
-    let known = TokenizerManager::default();
-    known.register(TOKENIZER, Terms);
-    index.set_tokenizers(known);
-}
-
-/// Makes terms of texts.
-#[derive(Clone)]
-struct Terms;
-
-/// The terms of one text.
-struct TermStream {
-    /// Each is followed by a line feed.
-    terms: String,
-    /// Where the next one begins.
-    next: usize,
-    token: Token,
-}
-
-impl Tokenizer for Terms {
-    type TokenStream<'a> = TermStream;
-
-    fn token_stream<'a>(&'a mut self, text: &'a str) -> TermStream {
-        TermStream { terms: indexed(&Units::of(text)), next: 0, token: Token::default() }
-    }
-}
-
-impl TokenStream for TermStream {
-    fn advance(&mut self) -> bool {
-        // Terms are too short for the vectorised search of `str::find`.
-        let rest = &self.terms[self.next..];
-        let Some(term) = rest.bytes().position(|byte| byte == b'\n').map(|end| &rest[..end]) else { return false };
-        self.token.position = self.next;
-        self.token.text.clear();
-        self.token.text.push_str(term);
-        self.next += term.len() + 1;
-        true
-    }
-
-    fn token(&self) -> &Token {
-        &self.token
-    }
-
-    fn token_mut(&mut self) -> &mut Token {
-        &mut self.token
+        let number = |id| u64::from(numbers.number(id));
+        let columns = Columns {
+            id: message.id,
+            time: time_key(message),
+            channel: number(channel.0),
+            thread: if stream == channel { 0 } else { number(stream.0) + 1 },
+            sender: number(message.sender),
+            seq,
+        };
+        Some(Self { columns, texts: contents.texts.into_iter().map(str::to_owned).collect(), marks: contents.marks })
     }
 }

@@ -18,7 +18,7 @@ use tantivy::{Index, IndexReader, ReloadPolicy, TantivyError};
 
 use super::columns::OpenColumns;
 use super::error::SearchError;
-use super::fields::{FORMAT, Fields, teach};
+use super::fields::{FORMAT, Fields};
 use super::numbers::Numbers;
 use super::position::Position;
 use super::trouble::Trouble;
@@ -116,8 +116,7 @@ impl Folder {
         self.opened(index)
     }
 
-    fn opened(&self, mut index: Index) -> Result<Opened, SearchError> {
-        teach(&mut index);
+    fn opened(&self, index: Index) -> Result<Opened, SearchError> {
         let numbers = self.index().join("numbers");
         let numbers = Numbers::open(&numbers).map_err(SearchError::file("open", &numbers))?;
         // We know when there is something new.
@@ -168,21 +167,20 @@ fn remove(dir: &Path) -> Result<(), SearchError> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::fields::Document;
+    use super::super::writer::Writer;
     use super::*;
     use holdfast_core::ids::ChannelId;
 
     fn with_commit(folder: &Folder, cluster: &str) {
         let opened = folder.create().unwrap();
-        let mut writer = opened.index.writer_with_num_threads::<tantivy::TantivyDocument>(1, 15_000_000).unwrap();
+        let mut writer = Writer::open(&opened).unwrap();
         let message = holdfast_core::rows::Message { id: 7, body: "hello".to_owned(), ..Default::default() };
-        let document =
-            opened.fields.document((ChannelId(3), (ChannelId(3), 1)), (&message, &[]), &opened.numbers).unwrap();
-        writer.add_document(document).unwrap();
+        let document = Document::of((ChannelId(3), (ChannelId(3), 1)), (&message, &[]), &opened.numbers).unwrap();
+        writer.add(document).unwrap();
         opened.numbers.save().unwrap();
         let position = Position { format: FORMAT, cluster: cluster.to_owned(), numbers: 2, ..Position::default() };
-        let mut prepared = writer.prepare_commit().unwrap();
-        prepared.set_payload(&serde_json::to_string(&position).unwrap());
-        prepared.commit().unwrap();
+        writer.commit(&serde_json::to_string(&position).unwrap()).unwrap();
     }
 
     #[test]
@@ -223,6 +221,8 @@ mod tests {
         bytes[0] ^= 1;
         fs::write(&terms, bytes).unwrap();
         assert!(folder.open("aa").is_err(), "damaged");
+        fs::remove_file(folder.index().join(".managed.json")).unwrap();
+        assert!(folder.open("aa").is_err(), "damaged, in a copy without hidden files");
 
         folder.set_aside().unwrap();
         assert!(folder.open("aa").unwrap().is_none() && folder.damaged().exists());

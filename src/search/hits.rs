@@ -62,12 +62,12 @@ pub struct Hits {
 }
 
 impl SearchIndex {
-    /// Finds the newest messages. Nothing before the index is open.
+    /// Finds the newest messages. Nothing before the index is open, or once it is known to be damaged.
     ///
     /// # Errors
     /// A failing state; a damaged index, which is then made anew.
     pub fn find<V: View>(&self, asker: &Asker<'_, V>, asked: &Asked, limit: usize) -> Result<Hits, SearchError> {
-        let Some(opened) = self.0.opened().filter(|_| asked.not_understood.is_empty()) else {
+        let Some(opened) = self.0.trusted().filter(|_| asked.not_understood.is_empty()) else {
             return Ok(Hits::default());
         };
         self.guarded(|| found(opened, asker, (asked, limit, &self.0.attachments)))

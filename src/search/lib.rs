@@ -7,6 +7,7 @@
 //! | `fields`, `columns`, `folder`, `numbers`, `position`, `verification` | the index on the disk, in `search/` |
 //! | `heard`, `replay` | which messages have changed: from the apply thread, from the log |
 //! | `writing`, `rebuild`, `merges`, `keeper`, `trouble` | what goes into the index, and when; why it does not |
+//! | `writer`, `segment` | how messages become segments |
 //! | `language`, `query`, `part`, `asked` | what was typed; its patterns; what it means for who asks |
 //! | `order`, `walk`, `hits`, `matcher`, `passage` | the newest messages first; the check on their texts; what a hit shows of a file |
 //! | `names`, `pinyin`, `signature`, `book`, `rosters` | people and channels by their names; the members of a channel in their order |
@@ -48,6 +49,7 @@ mod rebuild;
 mod replay;
 mod rosters;
 mod scrub;
+mod segment;
 mod signature;
 mod simplified;
 mod sources;
@@ -57,6 +59,7 @@ mod trouble;
 mod units;
 mod verification;
 mod walk;
+mod writer;
 mod writing;
 
 use std::path::Path;
@@ -159,6 +162,11 @@ impl Standing {
 impl Shared {
     fn opened(&self) -> Option<Arc<Opened>> {
         self.opened.read().clone()
+    }
+
+    /// The index, unless it is known to be damaged.
+    fn trusted(&self) -> Option<Arc<Opened>> {
+        self.opened().filter(|_| !self.distrusted.load(Ordering::Acquire))
     }
 
     fn put(&self, opened: Option<Arc<Opened>>) {

@@ -111,7 +111,7 @@ mod tests {
         let [Filled { messages, before_time: Some(before_time), .. }] = passes[..] else { panic!("{passes:?}") };
         assert!((490..=510).contains(&messages), "{messages}");
         assert_eq!(before_time, (1_501 - messages) * 1_000 + 3);
-        writing.writer.commit().unwrap();
+        writing.writer.commit("").unwrap();
         writing.opened.reload().unwrap();
         assert_eq!(writing.opened.reader.searcher().num_docs(), 1_807);
     }

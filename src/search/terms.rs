@@ -51,34 +51,39 @@ pub(super) fn is_pair(first: &Unit, second: &Unit) -> bool {
 
 /// The terms of a text, each followed by a line feed.
 pub(super) fn indexed(text: &Units) -> String {
-    let (units, mut terms) = (text.all(), String::with_capacity(3 * text.text(text.all()).len()));
+    let mut terms = String::with_capacity(3 * text.text(text.all()).len());
+    for_each_indexed(text, |term| terms.extend([term, "\n"]));
+    terms
+}
+
+/// Visits the terms of a text.
+pub(super) fn for_each_indexed(text: &Units, mut visit: impl FnMut(&str)) {
+    let (units, mut ending) = (text.all(), String::new());
     for (at, unit) in units.iter().enumerate() {
         let following = units[at + 1..].iter().take(SEARCH_WORD_CHARS_MAX);
         let more = match units.get(at + 1) {
             Some(next) if is_pair(unit, next) => 1,
             _ => following.take_while(|next| next.gap.continues()).count(),
         };
-        match text.text(&units[at..=at + more]) {
-            short if short.len() <= SEARCH_WORD_CHARS_MAX => terms.push_str(short),
-            long => terms.extend(long.chars().take(SEARCH_WORD_CHARS_MAX)),
-        }
-        terms.push('\n');
+        visit(match text.text(&units[at..=at + more]) {
+            short if short.len() <= SEARCH_WORD_CHARS_MAX => short,
+            long => long.char_indices().nth(SEARCH_WORD_CHARS_MAX).map_or(long, |(end, _)| &long[..end]),
+        });
         if unit.kind != Kind::Number {
             continue;
         }
         // A short number is only looked up whole.
         if more > 0 && (unit.chars as usize) < PARTIAL_DIGITS_MIN {
-            terms.push_str(text.text(&units[at..=at]));
-            terms.push('\n');
+            visit(text.text(&units[at..=at]));
         }
         let earlier = units[..=at].iter().rev().take(SEARCH_ENDING_DIGITS_MAX);
         let digits = text.text(&units[at - earlier.take_while(|unit| unit.gap.continues()).count()..=at]);
         if digits.chars().nth(PARTIAL_DIGITS_MIN - 1).is_some() {
-            terms.extend(reversed(digits));
-            terms.push('\n');
+            ending.clear();
+            ending.extend(reversed(digits));
+            visit(&ending);
         }
     }
-    terms
 }
 
 #[cfg(test)]

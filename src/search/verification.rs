@@ -7,9 +7,9 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use tantivy::Index;
 use tantivy::directory::error::OpenReadError;
-use tantivy::index::SegmentId;
+use tantivy::index::SegmentComponent::{Delete, FastFields, FieldNorms, Positions, Postings, Store, Terms};
+use tantivy::{Index, SegmentMeta};
 
 use super::error::SearchError;
 use crate::limits::SEARCH_VERIFY_AT_ONCE_BYTES;
@@ -28,9 +28,12 @@ impl Verification {
     /// Verifies at once what cannot wait, and all of a small index, or of one whose last process was killed before it had done so.
     /// Call it before any segment is opened. `None`: nothing remains.
     pub(super) fn begin(index: &Index, dir: &Path) -> Result<Option<Self>, SearchError> {
-        let segments = Vec::from_iter(index.searchable_segment_ids()?.iter().map(SegmentId::uuid_string));
-        let is_used = |file: &PathBuf| segments.iter().any(|id| file.to_string_lossy().starts_with(id));
-        let used = index.directory().list_managed_files().into_iter().filter(is_used);
+        // Not from the directory's list of files, which is hidden and may have been left out of a copy.
+        let files_of = |segment: &SegmentMeta| {
+            let parts = [Postings, Positions, Terms, Store, FastFields, FieldNorms, Delete];
+            parts.map(|part| segment.relative_path(part))
+        };
+        let used = index.searchable_segment_metas()?.into_iter().flat_map(|segment| files_of(&segment));
         // The next commit may rewrite the lists of deleted messages.
         let (now, later) = used.partition(|file| file.extension().is_some_and(|end| end == "del"));
         let [now, later] = [now, later].map(|files| Self { dir: dir.to_owned(), files });

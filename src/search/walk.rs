@@ -315,11 +315,11 @@ fn term(field: Field, text: &str) -> Box<dyn Query> {
 
 #[cfg(test)]
 mod tests {
-    use tantivy::TantivyDocument;
-
     use super::super::asked::Scope;
+    use super::super::fields::Document;
     use super::super::folder::Folder;
     use super::super::part::Fit;
+    use super::super::writer::Writer;
     use super::*;
     use holdfast_core::rows;
 
@@ -329,15 +329,15 @@ mod tests {
     fn check_walks(channel_of: impl Fn(u64) -> ChannelId) {
         let data = tempfile::tempdir().unwrap();
         let opened = Arc::new(Folder::new(data.path()).create().unwrap());
-        let mut writer = opened.index.writer_with_num_threads::<TantivyDocument>(1, 15_000_000).unwrap();
+        let mut writer = Writer::open(&opened).unwrap();
         for part in 0..3 {
             for id in (1..=MESSAGES).filter(|id| id % 3 == part) {
                 let message =
                     rows::Message { id, sender: 77, body: "绿茶 tea".to_owned(), ..rows::Message::default() };
                 let place = (channel_of(id), (channel_of(id), id));
-                writer.add_document(opened.fields.document(place, (&message, &[]), &opened.numbers).unwrap()).unwrap();
+                writer.add(Document::of(place, (&message, &[]), &opened.numbers).unwrap()).unwrap();
             }
-            writer.commit().unwrap();
+            writer.commit("").unwrap();
         }
         opened.reload().unwrap();
         for (words, channels) in [&["茶"][..], &["绿茶"], &["茶", "tea"], &[]]

@@ -5,40 +5,33 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
-use holdfast_base::workers::step_back;
 use holdfast_core::chat::threads;
 use holdfast_core::ids::ChannelId;
 use holdfast_core::keys::Key;
 use holdfast_core::rows;
 use holdfast_core::view::{Direction, View, ViewExt};
 use holdfast_store::oplog::{LogPosition, LogReader};
-use tantivy::indexer::{IndexWriterOptions, UserOperation};
-use tantivy::query::TermSetQuery;
-use tantivy::schema::Value as _;
-use tantivy::{IndexWriter, TantivyDocument};
 
 use super::attached::{Attached, Attachments, Place};
 use super::changed;
 use super::error::SearchError;
-use super::fields::FORMAT;
+use super::fields::{Document, FORMAT};
 use super::folder::Opened;
 use super::heard::Change;
 use super::merges::Merges;
 use super::order::time_key;
 use super::position::Position;
 use super::rebuild::first_pass;
+use super::writer::Writer;
 use crate::limits::{
-    PAGE_CHUNK_ROWS, SEARCH_BATCH_BYTES, SEARCH_BUFFER_BYTES, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_NICE,
-    SEARCH_POSITION_RECORDS, SEARCH_READ_CHANGES, SEARCH_RECENT_MESSAGES,
+    PAGE_CHUNK_ROWS, SEARCH_MERGE_SMALL_MESSAGES_MAX, SEARCH_POSITION_RECORDS, SEARCH_READ_CHANGES,
+    SEARCH_RECENT_MESSAGES,
 };
 
 /// An index that is written.
 pub(super) struct Writing {
     pub(super) opened: Arc<Opened>,
-    pub(super) writer: IndexWriter<TantivyDocument>,
-    /// Operations that the writer gets together, and the memory of their documents. Empty between calls.
-    batch: Vec<UserOperation>,
-    batch_bytes: usize,
+    pub(super) writer: Writer,
     /// How far it is with what was put in since the last commit.
     pub(super) at: Position,
     /// How far the last commit is.
@@ -75,20 +68,13 @@ impl Writing {
     }
 
     pub(super) fn begin(opened: Arc<Opened>, at: Position) -> Result<Self, SearchError> {
-        let options = IndexWriterOptions::builder()
-            .num_worker_threads(1)
-            .num_merge_threads(1)
-            .memory_budget_per_thread(SEARCH_BUFFER_BYTES)
-            .build();
-        let writer = behind_chat(|| opened.index.writer_with_options(options))??;
-        writer.set_merge_policy(Box::new(Merges::new(false, Arc::clone(&opened.is_verified))));
+        let writer = Writer::open(&opened)?;
+        writer.inner.set_merge_policy(Box::new(Merges::new(false, Arc::clone(&opened.is_verified))));
         let proven = (at.log_index, at.log_chain.clone());
         let channels = HashMap::new();
         Ok(Self {
             opened,
             writer,
-            batch: Vec::new(),
-            batch_bytes: 0,
             committed: at.clone(),
             at,
             channels,
@@ -116,39 +102,35 @@ impl Writing {
         let runs = changes.chunk_by(|one, next| one.purged.is_some() == next.purged.is_some());
         for chunk in runs.flat_map(|run| run.chunks(SEARCH_READ_CHANGES)) {
             if chunk[0].purged.is_some() {
-                self.purge(chunk)?;
+                chunk.iter().filter_map(|change| change.purged).try_for_each(|id| self.delete(id))?;
                 continue;
             }
             for (change, rows) in chunk.iter().zip(changed::read(view, chunk)?) {
                 let Some((row, own)) = rows else { continue };
                 if !change.is_new {
-                    self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
+                    self.delete(row.id)?;
                 }
                 let place = (change.channel, change.seq);
                 let attached = own.map_or_else(Vec::new, |own| files.read(place, &own));
                 self.add(view, place, (&row, &attached))?;
             }
         }
-        self.submit()
+        Ok(())
     }
 
-    /// Deletes purged messages with one query. Until the commit, tantivy keeps over 1 KiB for each term that is deleted by itself.
-    fn purge(&mut self, changes: &[&Change]) -> Result<(), SearchError> {
-        self.submit()?;
-        let terms = changes.iter().filter_map(|change| change.purged).map(|id| self.opened.fields.id_term(id));
-        self.writer.delete_query(Box::new(TermSetQuery::new(terms)))?;
+    fn delete(&mut self, id: u64) -> Result<(), SearchError> {
         self.is_changed = true;
-        Ok(())
+        self.writer.delete(id)
     }
 
     /// Takes messages whose files were read since.
     pub(super) fn take_again(&mut self, view: &impl View, files: &Attachments) -> Result<(), SearchError> {
         for place in files.take_ready() {
             let Some(row) = view.row::<rows::Message>(Key::Message(place.0, place.1))? else { continue };
-            self.batch.push(UserOperation::Delete(self.opened.fields.id_term(row.id)));
+            self.delete(row.id)?;
             self.add(view, place, (&row, &files.of(view, place)?))?;
         }
-        self.submit()
+        Ok(())
     }
 
     fn add(
@@ -165,22 +147,9 @@ impl Writing {
                 channel
             }
         };
-        let place = (channel, place);
-        if let Some(document) = self.opened.fields.document(place, message, &self.opened.numbers) {
-            let texts = document.get_all(self.opened.fields.text).filter_map(|text| text.as_str());
-            self.batch_bytes += size_of::<UserOperation>() + texts.map(str::len).sum::<usize>();
-            self.batch.push(UserOperation::Add(document));
-        }
-        if self.batch_bytes < SEARCH_BATCH_BYTES { Ok(()) } else { self.submit() }
-    }
-
-    fn submit(&mut self) -> Result<(), SearchError> {
-        if self.batch.is_empty() {
-            return Ok(());
-        }
-        (self.is_changed, self.batch_bytes) = (true, 0);
-        self.writer.run(self.batch.drain(..))?;
-        Ok(())
+        let Some(document) = Document::of((channel, place), message, &self.opened.numbers) else { return Ok(()) };
+        self.is_changed = true;
+        self.writer.add(document)
     }
 
     /// Takes some of the messages that were there before the index. Returns false when it has all.
@@ -209,10 +178,9 @@ impl Writing {
                 filled.messages += 1;
             }
         }
-        self.submit()?;
         self.at.filled = if rows.len() == PAGE_CHUNK_ROWS { Some(filled) } else { filled.next_pass() };
         if self.at.filled.is_none() && filled.messages > SEARCH_MERGE_SMALL_MESSAGES_MAX as u64 {
-            self.writer.set_merge_policy(Box::new(Merges::new(true, Arc::clone(&self.opened.is_verified))));
+            self.writer.inner.set_merge_policy(Box::new(Merges::new(true, Arc::clone(&self.opened.is_verified))));
         }
         Ok(self.at.filled.is_some())
     }
@@ -236,10 +204,7 @@ impl Writing {
         self.at.numbers = numbers.len();
         let told = Position { log_index, log_chain, ..self.at.clone() };
         let payload = serde_json::to_string(&told).map_err(|error| SearchError::Broken(error.to_string()))?;
-        // The library starts its threads anew with every commit.
-        let mut prepared = behind_chat(|| self.writer.prepare_commit())??;
-        prepared.set_payload(&payload);
-        prepared.commit()?;
+        self.writer.commit(&payload)?;
         self.opened.reload()?;
         self.channels.clear();
         (self.committed, self.is_changed) = (self.at.clone(), false);
@@ -269,7 +234,7 @@ impl Writing {
         let index = &self.opened.index;
         while let Some(segment) = index.searchable_segment_metas()?.into_iter().find(tantivy::SegmentMeta::has_deletes)
         {
-            match self.writer.merge(&[segment.id()]).wait() {
+            match self.writer.inner.merge(&[segment.id()]).wait() {
                 Ok(_) => removed += u64::from(segment.num_deleted_docs()),
                 // A background merge has replaced it meanwhile. The next round sees what that left.
                 Err(_) if !index.searchable_segment_ids()?.contains(&segment.id()) => {}
@@ -277,19 +242,7 @@ impl Writing {
             }
         }
         self.opened.reload()?;
-        self.writer.garbage_collect_files().wait()?;
+        self.writer.inner.garbage_collect_files().wait()?;
         Ok(removed)
     }
-}
-
-/// Does `begin` where the threads that it starts, which live on, let those that serve people go first.
-fn behind_chat<T: Send>(begin: impl FnOnce() -> T + Send) -> Result<T, SearchError> {
-    let begun = std::thread::scope(|scope| {
-        let thread = scope.spawn(|| {
-            step_back(SEARCH_NICE);
-            begin()
-        });
-        thread.join()
-    });
-    begun.map_err(|_| SearchError::Broken("the library has ended its thread".to_owned()))
 }

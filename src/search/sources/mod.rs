@@ -124,7 +124,7 @@ impl SearchIndex {
     }
 
     fn find_by_words(&self, view: &impl View, query: &SourceQuery<'_>) -> Result<Vec<SourceHit>, SearchError> {
-        let Some(opened) = self.0.opened() else { return Ok(Vec::new()) };
+        let Some(opened) = self.0.trusted() else { return Ok(Vec::new()) };
         let (question, candidates) = self.guarded(|| Ok(candidates::find(&opened, query.text, query.channels)?))?;
         let (mut hits, mut seen) = (Vec::<(u32, SourceHit)>::new(), HashSet::new());
         let (mut body_bytes, mut file_bytes) = (0, 0);

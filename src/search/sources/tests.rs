@@ -10,7 +10,9 @@ use holdfast_store::node::Published;
 use holdfast_store::projection::memory_view::MemoryView;
 
 use super::*;
-use crate::limits::{SEARCH_BUFFER_BYTES, SOURCE_CANDIDATES_MAX};
+use crate::fields::Document;
+use crate::limits::SOURCE_CANDIDATES_MAX;
+use crate::writer::Writer;
 
 pub(crate) const OPEN: ChannelId = ChannelId(1);
 pub(crate) const SECRET: ChannelId = ChannelId(2);
@@ -81,15 +83,15 @@ impl Fixture {
     /// Indexes the words of the state as it is now.
     pub(crate) fn index(&self) {
         let opened = self.search.0.folder.create().unwrap();
-        let mut writer = opened.index.writer_with_num_threads(1, SEARCH_BUFFER_BYTES).unwrap();
+        let mut writer = Writer::open(&opened).unwrap();
         for (key, _) in self.view.iter() {
             let Key::Message(stream, seq) = *key else { continue };
             let Some(message) = live_message(&self.view, (stream, seq)).unwrap() else { continue };
             let files = self.search.0.attachments.of(&self.view, (stream, seq)).unwrap();
             let place = (channel_of(&self.view, stream).unwrap(), (stream, seq));
-            writer.add_document(opened.fields.document(place, (&message, &files), &opened.numbers).unwrap()).unwrap();
+            writer.add(Document::of(place, (&message, &files), &opened.numbers).unwrap()).unwrap();
         }
-        writer.commit().unwrap();
+        writer.commit("").unwrap();
         opened.reload().unwrap();
         self.search.0.put(Some(Arc::new(opened)));
     }
