@@ -91,6 +91,8 @@ pub const RESTORE_LINGER_MS: u64 = 2_500;
 pub(crate) const RESTORE_SYNC_BYTES: u64 = 4 << 20;
 /// Threads that fetch files after a restore. As many again fetch only those that users wait for.
 pub(crate) const RESTORE_FILE_WORKERS: usize = 2;
+/// Free space above the reserve that fetching the files of a restore leaves for messages: two segments of the log.
+pub(crate) const RESTORE_FILES_SPARE_BYTES: u64 = 2 * LOG_SEGMENT_BYTES;
 /// Between two attempts to reach the backup that still has files of a restore.
 pub(crate) const RESTORE_RETRY_SECONDS: u64 = 3;
 /// Between two attempts to fetch a file that is missing or damaged there, and between two checks of that backup's pin.

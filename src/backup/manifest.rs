@@ -299,7 +299,25 @@ fn fingerprint(public_key: &[u8]) -> String {
     hex.as_bytes().chunks(4).map(String::from_utf8_lossy).collect::<Vec<_>>().join("-")
 }
 
+/// Comes before the number of missing files in the name of a blob list. Earlier releases would reject a further field of the manifest.
+const LACKS: &str = ".lacks-";
+
+/// Where the blob list of a backup is stored.
+pub(crate) fn blob_list_path(backup: &str, files_missing: usize) -> String {
+    match files_missing {
+        0 => format!("blob-lists/{backup}.zst"),
+        count => format!("blob-lists/{backup}{LACKS}{count}.zst"),
+    }
+}
+
 impl Manifest {
+    /// How many referenced files the backup lacks. 0 also if a release before 0.4 made it.
+    #[must_use]
+    pub fn files_missing(&self) -> u64 {
+        let list = self.parts.iter().find(|part| part.kind == PartKind::BlobList);
+        list.and_then(|list| list.path.strip_suffix(".zst")?.rsplit_once(LACKS)?.1.parse().ok()).unwrap_or(0)
+    }
+
     /// Its name, without folder and `.json`: the time it was begun and the index up to which it restores.
     #[must_use]
     pub fn name(&self) -> String {

@@ -351,10 +351,13 @@ fn list(options: &RestoreOptions, output: &Output) -> Result<(), CliError> {
                     format!("{:.1} MB", manifest.stored_bytes as f64 / 1e6),
                     history.clone().unwrap_or_default(),
                 ]);
+                if let (count @ 1.., Some(row)) = (manifest.files_missing(), rows.last_mut()) {
+                    row.push(format!("lacks {}", super::output::counted(count, "file")));
+                }
                 all.push(json!({
                     "name": name, "kind": manifest.kind, "until_index": manifest.until.index,
                     "until_ms": manifest.last_ms(), "stored_bytes": manifest.stored_bytes,
-                    "encrypted": manifest.is_encrypted(), "history": history,
+                    "encrypted": manifest.is_encrypted(), "history": history, "files_missing": manifest.files_missing(),
                 }));
             }
             Err(error) => {

@@ -115,6 +115,7 @@ fn restore_files(app: &AdminState) -> std::io::Result<()> {
         node: app.node.clone(),
         blobs: app.files.blobs().clone(),
         data: app.data.to_path_buf(),
+        disk: app.disk.clone(),
         tasks: app.group.work().tasks().clone(),
         stop: app.stopping.clone(),
     })

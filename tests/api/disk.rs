@@ -4,8 +4,9 @@ use serde_json::{Value, json};
 
 use crate::api::websocket::send_op;
 use crate::support::backup::back_up_on;
-use crate::support::people::client_id;
-use crate::support::{Options, Person, Server, SmallDisk, Ws, until};
+use crate::support::files::{send_file, stored_at};
+use crate::support::people::{client_id, log_in};
+use crate::support::{Command, Options, PASSWORD, Person, Server, SmallDisk, Ws, until};
 
 /// Whether the search finds a message with this word.
 async fn finds(person: &Person, word: &str) -> Option<()> {
@@ -18,6 +19,29 @@ async fn an_export_fails_before_chat_does(owner: &Person, disk: &SmallDisk) {
     owner.api.post("/exports", json!({"scope": "public"})).await.expect(202);
     assert_eq!(owner.ended_export().await["code"], "export_no_space");
     std::fs::remove_file(filler).unwrap();
+}
+
+#[tokio::test]
+async fn the_files_of_a_restore_leave_room_for_messages_on_a_full_disk() {
+    let (disk, repository) = (SmallDisk::mount(600), tempfile::tempdir().unwrap());
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let channel = owner.channel("private", &[]).await;
+    let message = send_file(&owner, &channel, "plan.txt", b"the plan").await;
+    owner.add_backup_target(repository.path()).await;
+    server.stop().await;
+    let (from, data) = (repository.path().to_str().unwrap(), disk.path().join("data"));
+    let restore = ["restore", "--from", from, "--data", data.to_str().unwrap(), "--files-later", "--replace-original"];
+    Command::new(&restore).run().await.expect(0);
+
+    let filler = disk.leave(180);
+    let mut server = Server::start(Options::plain().config("[storage]\ndisk_reserve_mib = 64\n").data(&data)).await;
+    let owner = Person::from_answer(&server.api(), &log_in(&server.api(), &owner.username, PASSWORD).await.expect(200));
+    let alarm = until("the stall", async || owner.finding("restoring_files_stalled").await).await;
+    assert!(alarm.to_string().contains("nearly full"), "{alarm}");
+    owner.say(&channel, "people chat").await;
+    std::fs::remove_file(filler).unwrap();
+    until("the file is back", async || stored_at(&data, &message).exists().then_some(())).await;
+    server.stop().await;
 }
 
 #[tokio::test]

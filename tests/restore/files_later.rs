@@ -148,6 +148,8 @@ async fn a_lost_target_is_an_alarm_and_the_restore_continues_after_a_kill() {
         let refused = read(&owner.api, &restored.channel, &restored.messages[0]).await;
         assert_eq!(refused.expect(503)["code"], "file_restoring");
         assert_eq!(progress(&owner).await["files_left"], 5);
+        let ready = owner.api.try_get("/readyz").await.unwrap().expect(200);
+        assert!(ready["warnings"].as_array().unwrap().contains(&json!("restoring_files_stalled")), "{ready}");
         // A missing file is offered for removal, which writes off the copy that a legal hold keeps.
         server.command(&["files", "check"]).run().await.expect(0);
         assert_eq!(owner.api.get("/admin/files").await.expect(200)["missing_count"], 0);
@@ -180,6 +182,61 @@ async fn a_file_that_is_damaged_in_the_backup_is_named_and_keeps_the_pin_until_i
         .expect(0);
     restored.until_finished(&owner).await;
     server.stop().await;
+}
+
+#[tokio::test]
+async fn a_copy_that_is_damaged_in_the_backup_is_replaced_once_the_file_is_back() {
+    for is_encrypted in [false, true] {
+        let restored = Restored::new(is_encrypted, "--replace-original").await;
+        let (repository, stored) = (restored.path("repository"), restored.in_backup(1));
+        let name = stored.file_name().unwrap().to_str().unwrap();
+        let mut copies = std::fs::read_dir(stored.parent().unwrap()).unwrap().map(|entry| entry.unwrap().path());
+        let copy = copies.find(|path| path.file_name().unwrap().to_str().unwrap().starts_with(name)).unwrap();
+        let mut bytes = std::fs::read(&copy).unwrap();
+        *bytes.last_mut().unwrap() ^= 1;
+        std::fs::write(&copy, bytes).unwrap();
+        let (mut server, owner) = restored.start().await;
+        until("the alarm", async || owner.finding("files_missing").await).await;
+        until("the others are back", async || (restored.files_here() == [0, 2, 3, 4]).then_some(())).await;
+
+        let from = repository.to_str().unwrap();
+        let newest = async || {
+            let listed = owner.api.get("/admin/backups/targets/disk/backups").await.expect(200);
+            listed["backups"].as_array().unwrap().last().unwrap()["files_missing"].clone()
+        };
+        for _ in 0..2 {
+            owner.say(&restored.channel, "work goes on").await;
+            back_up_on(&owner.api, "disk", false).await;
+            assert_eq!(newest().await, 1);
+        }
+        let listed = Command::new(&["restore", "--list", "--from", from]).run().await;
+        assert!(listed.expect(0).stdout.contains("lacks 1 file"), "{listed:?}");
+        let preview = restore(&repository, &restored.path("second")).argument("--dry-run").run().await;
+        assert!(preview.stdout.contains("the backup lacks 1 of the files"), "{preview:?}");
+
+        send_file(&owner, &restored.channel, "found.txt", CONTENTS[1].as_bytes()).await;
+        back_up_on(&owner.api, "disk", true).await;
+        assert_eq!(newest().await, Value::Null);
+        let mut drill = Command::new(&["drill", "--json", "--from", from]);
+        if is_encrypted {
+            drill = drill.argument("--key").argument(restored.path("key.txt").to_str().unwrap());
+        }
+        let drill = drill.run().await.json();
+        assert_eq!((&drill["good"], &drill["counts"]["blobs"]), (&json!(true), &json!(5)), "{drill}");
+        server.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn a_backup_inside_the_data_directory_is_refused_and_doctor_names_pending_files() {
+    let restored = Restored::new(false, "--rehearsal").await;
+    let (data, inside) = (restored.path("data"), restored.path("data/backups"));
+    let doctor = Command::new(&["doctor", "--data", data.to_str().unwrap()]).run().await;
+    assert!(doctor.stdout.contains("still only in the backup"), "{doctor:?}");
+    std::fs::rename(restored.path("repository"), &inside).unwrap();
+    let refused =
+        restore(&inside, &data).argument("--force").argument("--files-later").argument("--rehearsal").run().await;
+    assert!(format!("{refused:?}").contains("inside the data directory") && inside.exists(), "{refused:?}");
 }
 
 #[tokio::test]

@@ -44,7 +44,11 @@ pub(super) fn checks(data: &Path) -> Vec<Check> {
     let backups = state.backups.clone().map(|settings| newest_backups(settings, data, cluster)).unwrap_or_default();
     let repair = Repair { data, has_other_node: holdfast_replication::has_other_node(data, node), backups: &backups };
     let mut checks = vec![repair.check_log(&log, state.index), state.check];
-    checks.extend(check_backups(&backups).into_iter().chain(failure));
+    let pending = holdfast_backup::restore::later::is_pending(data).then(|| {
+        let advice = "Keep that backup connected, and start the server.";
+        Check::warn("files", "some files are still only in the backup that this server was restored from", advice)
+    });
+    checks.extend(check_backups(&backups).into_iter().chain(pending).chain(failure));
     checks
 }
 

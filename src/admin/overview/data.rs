@@ -61,6 +61,14 @@ fn of_task(open: OpenRestoreTask) -> Finding {
 fn of_restoring(files: RestoringFiles) -> Finding {
     let RestoringFiles { backup, source, files_left, files_total, .. } = &files;
     let left = format!("{files_left} of {files_total} files ({}) are not restored yet", size_text(files.bytes_left));
+    if let Some(stall) = files.stall.as_ref().filter(|_| backup.is_empty()) {
+        let text = format!(
+            "{}. It lists the files that a restore has yet to fetch. Add the backup as a target, run `holdfast files check --key FILE`, \
+             then stop the server and delete that list.",
+            stall.reason
+        );
+        return Finding::new(FindingCode::RestoringFilesStalled, text).since(Some(stall.since_ms));
+    }
     if let Some(stall) = &files.stall {
         let text = format!(
             "{left}, and cannot be fetched from {source} ({}). The restore continues once the server's user can read it and the data \

@@ -23,7 +23,7 @@ impl Run<'_> {
     fn try_take_back(&self) -> Result<usize, BackupError> {
         // Read anew: somebody else may have stored a backup meanwhile, from the same records.
         let contents = self.repository.contents(Some(&self.cache))?;
-        let known = Known::load(self.repository, &self.cache, (&contents.listed, &[]), self.job.keys(), None)?;
+        let known = Known::load(self.repository, &self.cache, (&contents.listed, &[], &[]), self.job.keys(), None)?;
         if !known.is_complete() {
             return Ok(0);
         }

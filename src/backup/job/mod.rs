@@ -34,11 +34,11 @@ use super::blob_list::write_blob_list;
 use super::crypt::Recipient;
 use super::error::BackupError;
 use super::manifest::{
-    BackupKind, BlobLine, LogPoint, MANIFEST_FORMAT, Manifest, Part, PartKind, Signer, backup_name,
+    BackupKind, BlobLine, LogPoint, MANIFEST_FORMAT, Manifest, Part, PartKind, Signer, backup_name, blob_list_path,
     encrypted_blob_path, recipients_tag,
 };
 use super::meter::{Meter, Phase, Watch};
-use super::repository::survey::{Server, Survey};
+use super::repository::survey::{Server, Survey, Verdict};
 use super::repository::{Cache, Repository};
 use super::target::TargetError;
 use crate::clock::is_log_ahead;
@@ -262,56 +262,62 @@ impl Run<'_> {
             None => self.prepare(added)?,
         };
         let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras };
-        let plan = Plan::new(self.source, (self.repository, &sender.journal), (&self.base, &known), wanted)?;
+        let mut plan = Plan::new(self.source, (self.repository, &sender.journal), (&self.base, &known), wanted)?;
         if is_same && plan.pieces.is_empty() && plan.known_blobs.is_empty() {
             NOTHING_CHANGED.clone_into(&mut outcome.reason);
             self.check_restore(&self.survey.contents, None, &[])?;
-            return self.compare(referenced, (&known, &[]), (self.base.newest().unwrap_or_default(), extras, notes));
+            let missing = self.missing(referenced, &known, &[]);
+            return self.write_notes(&missing, (&known, &[]), (self.base.newest().unwrap_or_default(), extras, notes));
         }
-        let (manifest, lines) = self.send((plan, sender), (started_ms, until, state_hash.to_bytes()), outcome)?;
-        self.compare(referenced, (&known, &lines), (&name, extras, notes))?;
+        let (parts, blobs) = sender.send_all(&plan.pieces, Phase::Storing)?.noted_in(outcome);
+        plan.kept_parts.extend(parts);
+        plan.known_blobs.extend(blobs);
+        let missing = self.missing(referenced, &known, &plan.known_blobs);
+        let at = (started_ms, until, state_hash.to_bytes());
+        let (manifest, lines) = self.finish((plan, sender, missing.len()), at, outcome)?;
+        self.write_notes(&missing, (&known, &lines), (&name, extras, notes))?;
         outcome.made = Some(Made { name, manifest });
         Ok(())
     }
 
-    /// Compares the referenced contents with those that the backup restores, and writes the notes.
-    fn compare(
-        &self,
-        mut referenced: Vec<Content>,
-        (known, lines): (&Known<'_>, &[BlobLine]),
-        (backup, extras, earlier): (&str, String, Option<Notes>),
-    ) -> Result<(), BackupError> {
+    /// The referenced contents that a backup which adds `lines` does not restore.
+    fn missing(&self, mut referenced: Vec<Content>, known: &Known<'_>, lines: &[BlobLine]) -> Vec<Content> {
         let mut stored = known.in_chain.clone();
         stored.extend(lines.iter().filter_map(|line| line.blob.parse::<BlobHash>().ok()));
         let state = &self.source.projection;
         // One that was deleted meanwhile is not missed.
         let is_needed = |content: &Content| !matches!(contents::referenced(state, &content.hash), Ok(None));
         referenced.retain(|content| !stored.contains(&BlobHash(content.hash)) && is_needed(content));
-        referenced.iter().for_each(|content| self.source.blobs.suspect(BlobHash(content.hash)));
-        let missing_names = contents::names(state, &referenced).map_err(unreadable)?;
+        referenced
+    }
+
+    fn write_notes(
+        &self,
+        missing: &[Content],
+        (known, lines): (&Known<'_>, &[BlobLine]),
+        (backup, extras, earlier): (&str, String, Option<Notes>),
+    ) -> Result<(), BackupError> {
+        missing.iter().for_each(|content| self.source.blobs.suspect(BlobHash(content.hash)));
+        let missing_names = contents::names(&self.source.projection, missing).map_err(unreadable)?;
         let sample = known.sample(lines, earlier.unwrap_or_default().sample, backup);
-        Notes { backup: backup.to_owned(), extras, files_missing: referenced.len() as u64, missing_names, sample }
+        Notes { backup: backup.to_owned(), extras, files_missing: missing.len() as u64, missing_names, sample }
             .write(&self.source.scratch);
         Ok(())
     }
 
-    /// Stores what was planned, then the manifest. Returns it with the blobs that it lists.
-    fn send(
+    /// Stores the blob list and the manifest of a plan that has been sent. Returns the manifest with the blobs that it lists.
+    fn finish(
         &self,
-        (plan, sender): (Plan, Sender<'_>),
+        (plan, sender, files_missing): (Plan, Sender<'_>, usize),
         (started_ms, until, state_hash): (u64, LogPoint, [u8; 32]),
         outcome: &mut Outcome,
     ) -> Result<(Manifest, Vec<BlobLine>), BackupError> {
         let name = backup_name(started_ms, until.index);
-        let (sent_parts, sent_blobs) = sender.send_all(&plan.pieces, Phase::Storing)?.noted_in(outcome);
-        let mut lines = plan.known_blobs;
-        lines.extend(sent_blobs);
-        let (log_first, mut parts) = (plan.log_first, plan.kept_parts);
-        parts.extend(sent_parts);
-        let list = if lines.is_empty() && self.base.kind == BackupKind::Incremental {
+        let (log_first, mut parts, mut lines) = (plan.log_first, plan.kept_parts, plan.known_blobs);
+        let list = if lines.is_empty() && files_missing == 0 && self.base.kind == BackupKind::Incremental {
             None
         } else {
-            Some(self.store_blob_list(&name, &mut lines)?)
+            Some(self.store_blob_list(&blob_list_path(&name, files_missing), &mut lines)?)
         };
         if let Some((part, _)) = &list {
             outcome.sent_bytes += part.size;
@@ -382,9 +388,14 @@ impl Run<'_> {
     /// Reads what the repository has.
     fn prepare(&self, added: Option<Vec<Content>>) -> Result<Before<'_>, BackupError> {
         let contents = &*self.survey.contents;
-        let manifests = (&contents.listed[..], &self.base.chain(contents)?[..]);
+        let readable = || contents.listed.iter().rposition(|item| item.manifest.is_ok());
+        let newest = self.survey.with(Verdict::Own).next_back().or_else(readable);
+        let newest = newest.map(|at| contents.chain(&contents.listed[at].name));
+        let newest = newest.and_then(Result::ok).unwrap_or_default();
+        let manifests = (&contents.listed[..], &self.base.chain(contents)?[..], &newest[..]);
         let mut known = Known::load(self.repository, &self.cache, manifests, self.job.keys(), added)?;
         known.damaged = Damage::read(&self.source.scratch).unwrap_or_default().paths;
+        known.damaged.extend(self.find_damaged(&known.doubted(self.source)?)?);
         for path in known.damaged.iter().filter(|_| self.repository.is_append_only()) {
             known.unusable.extend(self.repository.place().size(path)?.map(|_| path.clone()));
         }
@@ -392,6 +403,21 @@ impl Run<'_> {
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
         let sender = Sender { source, repository, job, journal, meter, written: Mutex::default() };
         Ok(Before { snapshot: None, known, sender })
+    }
+
+    /// Reads these stored files, and returns the paths of those that are missing or not as their lists say.
+    fn find_damaged(&self, files: &[(String, BlobLine)]) -> Result<Vec<String>, BackupError> {
+        let damaged = workers::map(files, BACKUP_WORKERS_MAX, |(path, line)| {
+            self.meter.check()?;
+            match self.repository.read_back(path) {
+                Ok((size, blake3)) if size == line.size && blake3 == line.blake3 => Ok(None),
+                Ok(_) | Err(BackupError::Part { .. } | BackupError::Target(TargetError::NotFound(_))) => {
+                    Ok(Some(path.clone()))
+                }
+                Err(error) => Err(error),
+            }
+        })?;
+        Ok(damaged.into_iter().flatten().collect())
     }
 
     /// Writes the snapshot, and sends the files that there are meanwhile: the one needs a processor, the others the target.
@@ -421,14 +447,14 @@ impl Run<'_> {
     }
 
     /// Stores the list of the blobs; gives its part and the file beside it.
-    fn store_blob_list(&self, name: &str, lines: &mut [BlobLine]) -> Result<(Part, PathBuf), BackupError> {
+    fn store_blob_list(&self, path: &str, lines: &mut [BlobLine]) -> Result<(Part, PathBuf), BackupError> {
         lines.sort_by(|a, b| a.blob.cmp(&b.blob));
         let file = self.source.scratch.join("blob-list.tmp");
         let io = || BackupError::io("write", &file);
         let out = std::fs::File::create(&file).map_err(io())?;
         write_blob_list(std::io::BufWriter::new(out), lines).map_err(io())?;
         let mut hashed = send::Hashing::new(std::fs::File::open(&file).map_err(io())?);
-        let path = self.base.path(&format!("blob-lists/{name}.zst"));
+        let path = self.base.path(path);
         self.repository.place().put(&path, &mut hashed)?;
         let (size, blake3) = hashed.finish();
         Ok((Part { path, kind: PartKind::BlobList, size, blake3 }, file))

@@ -29,6 +29,8 @@ pub(super) struct Known<'a> {
     blobs: HashMap<BlobHash, BlobLine>,
     /// Those of the backups that an incremental one depends on.
     pub(super) in_chain: HashSet<BlobHash>,
+    /// Those of the newest backup, if this one is full. See [`Self::doubted`].
+    in_newest: HashSet<BlobHash>,
     /// What the target has under `blobs/`, when it was asked: the lengths by path.
     there: Option<HashMap<String, u64>>,
     tag: Option<String>,
@@ -46,7 +48,7 @@ impl<'a> Known<'a> {
     pub(super) fn load(
         repository: &Repository,
         cache: &Cache,
-        (listed, chain): (&'a [Listed], &[&Manifest]),
+        (listed, chain, newest): (&'a [Listed], &[&Manifest], &[&Manifest]),
         keys: Vec<String>,
         added: Option<Vec<contents::Content>>,
     ) -> Result<Self, BackupError> {
@@ -55,20 +57,22 @@ impl<'a> Known<'a> {
             parts: foldhash::HashMap::default(),
             blobs: HashMap::new(),
             in_chain: HashSet::new(),
+            in_newest: HashSet::new(),
             unusable: HashSet::new(),
             there: None,
             damaged: HashSet::new(),
             tag: recipients_tag(&keys),
             has_gaps: listed.iter().any(|item| item.manifest.is_err()),
         };
-        let chain: foldhash::HashSet<*const Manifest> =
-            chain.iter().map(|manifest| std::ptr::from_ref(*manifest)).collect();
+        let [chain, newest] = [chain, newest]
+            .map(|all| foldhash::HashSet::from_iter(all.iter().map(|manifest| std::ptr::from_ref(*manifest))));
         for manifest in listed.iter().filter_map(|item| item.manifest.as_ref().ok()) {
             let same = manifest.recipients == keys;
             for part in &manifest.parts {
                 known.parts.insert(&part.path, part);
                 if part.kind == PartKind::BlobList && same && known.added.is_none() {
-                    known.blob_list(repository, cache, (part, chain.contains(&std::ptr::from_ref(manifest))))?;
+                    let is_among = [&chain, &newest].map(|all| all.contains(&std::ptr::from_ref(manifest)));
+                    known.blob_list(repository, cache, (part, is_among))?;
                 }
             }
         }
@@ -79,7 +83,7 @@ impl<'a> Known<'a> {
         &mut self,
         repository: &Repository,
         cache: &Cache,
-        (part, is_in_chain): (&Part, bool),
+        (part, [is_in_chain, is_in_newest]): (&Part, [bool; 2]),
     ) -> Result<(), BackupError> {
         let file = match cache.blob_list(repository.place(), part) {
             Ok(file) => file,
@@ -98,6 +102,7 @@ impl<'a> Known<'a> {
         };
         let read = read_blob_list(file, part.size, |blob| {
             self.in_chain.extend(is_in_chain.then_some(blob.hash));
+            self.in_newest.extend((is_in_newest && !is_in_chain).then_some(blob.hash));
             self.blobs.insert(blob.hash, blob.line);
         });
         read.map(drop).map_err(|what| BackupError::Part { path: part.path.clone(), what })
@@ -107,6 +112,22 @@ impl<'a> Known<'a> {
     pub(super) fn look(&mut self, repository: &Repository) -> Result<(), BackupError> {
         self.there = Some(repository.place().list("blobs")?.into_iter().map(|file| (file.path, file.size)).collect());
         Ok(())
+    }
+
+    /// The stored copies of the node's files that only older backups name, with their paths. The newest backup may have left one out
+    /// because it is damaged, so each is read before it is reused.
+    pub(super) fn doubted(&self, source: &Source) -> Result<Vec<(String, BlobLine)>, BackupError> {
+        let mut doubted = Vec::new();
+        for (hash, line) in &self.blobs {
+            if self.in_chain.contains(hash) || self.in_newest.contains(hash) {
+                continue;
+            }
+            let is_referenced = || contents::referenced(&source.projection, &hash.0).map_err(super::unreadable);
+            if source.blobs.has(hash, line.bytes) || source.blobs.is_partial() && is_referenced()?.is_some() {
+                doubted.push((self.blob_path(hash), line.clone()));
+            }
+        }
+        Ok(doubted)
     }
 
     /// Notes a file that was stored since.

@@ -324,6 +324,7 @@ fn build_and_place(
     let started = Instant::now();
     let source = options.source(tell, cancel);
     stage::check_destination(&options.destination, options.force)?;
+    choices.files_later.iter().try_for_each(|location| location.check_outside(replaced))?;
     let mut checked = check(&source, (&options.moment, options.signer.as_deref()))?;
     options.check_room(checked.unpacked_bytes())?;
     let left_out = choices.files_later.as_ref().map(|_| checked.leave_out_files(&source));
@@ -440,6 +441,11 @@ pub fn preview(
         if let Err(error) = check {
             warnings.push(error.to_string());
         }
+    }
+    if let count @ 1.. = plan.newest().files_missing() {
+        warnings.push(format!(
+            "the backup lacks {count} of the files that its messages refer to: an earlier one may have them"
+        ));
     }
     if plan.is_encrypted() && options.keys.is_empty() {
         warnings.push("the restore needs the private key: --key FILE".to_owned());

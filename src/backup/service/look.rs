@@ -66,6 +66,9 @@ pub struct Seen {
     pub snapshot_bytes: u64,
     /// Files that it lists.
     pub files: u64,
+    /// Referenced files that it lacks; omitted if none is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub files_missing: Option<u64>,
     /// Its parts are encrypted.
     pub encrypted: bool,
     /// Retention leaves it alone.
@@ -160,6 +163,7 @@ fn of(manifest: &Manifest, base: Seen) -> Seen {
         stored_bytes: manifest.stored_bytes,
         snapshot_bytes: snapshot.map(|part| part.size).sum(),
         files: manifest.blobs,
+        files_missing: Some(manifest.files_missing()).filter(|count| *count > 0),
         encrypted: manifest.is_encrypted(),
         ..base
     }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::ask;
 use super::follow::{jobs, line, number, outcome, text};
 use super::histories::history_table;
-use crate::cli::output::table;
+use crate::cli::output::{counted, table};
 use crate::cli::{CliError, Global, Output};
 
 /// `holdfast backup status`
@@ -151,6 +151,7 @@ pub(super) fn listing(backups: &[Value]) -> String {
         let mut notes: Vec<String> =
             notes.iter().filter(|(name, _)| is(name)).map(|(_, shown)| (*shown).to_owned()).collect();
         notes.extend(backup["history"].as_str().filter(|_| has_several).map(|id| format!("history {id}")));
+        notes.extend(backup["files_missing"].as_u64().map(|count| format!("lacks {}", counted(count, "file"))));
         notes.extend((!damaged.is_empty()).then(|| damaged.to_owned()));
         match (number(backup, "/keep_until_ms"), text(backup, "/keep_reason")) {
             (_, "") => {}

@@ -7467,6 +7467,11 @@ export interface components {
             files: number;
             /**
              * Format: int64
+             * @description Referenced files that it lacks; omitted if none is known.
+             */
+            files_missing?: number | null;
+            /**
+             * Format: int64
              * @description When its last part was stored, in Unix milliseconds.
              */
             finished_ms: number;
@@ -17662,9 +17667,9 @@ export interface components {
             mentions?: components["schemas"]["ChosenMention"][] | null;
             /** @description Optional with `seq`: the ID that this message must have. */
             message_id?: string | null;
-            /** @description `hello`, `send`, `edit`, `delete`, `read`, `typing`, `watch` or `ping`. */
+            /** @description `hello`, `send`, `edit`, `delete`, `read`, `typing`, `watch`, `notifications` or `ping`. */
             op: string;
-            /** @description For `hello`, to resume. */
+            /** @description For `hello`, to resume. Optional for `notifications`: up to where the client has them. */
             pos?: string;
             /** @description Optional with `quote_seq`: the ID that this message must have. */
             quote_id?: string | null;

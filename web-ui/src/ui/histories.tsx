@@ -31,9 +31,14 @@ export function BackupOptions(props: {
   const nameOf = useHistoryName(histories);
   const isMixed = new Set(histories.map(({ organisation }) => organisation)).size > 1;
   // A closed picker shows no group, so each option names its history too.
-  const option = ({ name, until_ms, drilled, history }: Backup) => (
+  const option = ({ name, until_ms, drilled, history, files_missing }: Backup) => (
     <option key={name} value={name}>
-      {joined(exactDate(until_ms), histories.length > 1 && history && nameOf(history), drilled && props.drilled)}
+      {joined(
+        exactDate(until_ms),
+        histories.length > 1 && history && nameOf(history),
+        drilled && props.drilled,
+        Boolean(files_missing) && t("histories.lacks_files"),
+      )}
     </option>
   );
   if (histories.length < 2) return backups.map(option);

@@ -72,6 +72,9 @@ pub(crate) async fn readyz(State(app): State<AdminState>, RawQuery(query): RawQu
     if app.group.work().tasks().list().iter().any(|task| task.failing) {
         warnings.push("task_failing");
     }
+    if let Some(files) = app.file_check.pending().status() {
+        warnings.push(if files.stall.is_some() { "restoring_files_stalled" } else { "restoring_files" });
+    }
     let is_usual = of_site.is_some() || reasons == ["not_active"] || (!ready && app.node.is_clustered());
     let mut response = (status, axum::Json(Ready { ready, reasons, warnings })).into_response();
     if is_usual {

@@ -5,9 +5,11 @@ use std::cmp::Reverse;
 use std::error::Error;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::ops::disk::DiskWatch;
 use holdfast_base::ops::durable_file::remove_durably;
 use holdfast_base::ops::tasks::Tasks;
 use holdfast_base::ops::{job, restore_purpose};
@@ -23,14 +25,16 @@ use super::queue::TICK;
 use super::{FILE, PendingFiles, Stored, pin};
 use crate::Pace;
 use crate::crypt::Identity;
-use crate::limits::{BACKUP_NICE, RESTORE_FILE_WORKERS, RESTORE_RECHECK_SECONDS, RESTORE_RETRY_SECONDS};
+use crate::limits::{
+    BACKUP_NICE, RESTORE_FILE_WORKERS, RESTORE_FILES_SPARE_BYTES, RESTORE_RECHECK_SECONDS, RESTORE_RETRY_SECONDS,
+};
 use crate::manifest::encrypted_blob_path;
 use crate::repository::Repository;
 use crate::restore::{RestoreError, file};
 use crate::target::{self, Patience};
 
 const RECHECK: Duration = Duration::from_secs(RESTORE_RECHECK_SECONDS);
-const DISK_FULL: &str = "the data disk is full";
+const DISK_FULL: &str = "the data disk is nearly full";
 
 /// What the fetcher works with.
 pub struct FetcherParts {
@@ -40,6 +44,8 @@ pub struct FetcherParts {
     pub blobs: BlobStore,
     /// The data directory.
     pub data: PathBuf,
+    /// Its disk.
+    pub disk: Arc<DiskWatch>,
     /// Reports a panic.
     pub tasks: Tasks,
     /// Ends the work.
@@ -54,7 +60,8 @@ impl PendingFiles {
     pub fn spawn(&self, parts: FetcherParts) -> std::io::Result<()> {
         let Some(stored) = self.0.state.lock().stored.clone() else { return Ok(()) };
         parts.blobs.set_restoring(Arc::new(self.clone()));
-        let fetcher = Fetcher { pending: self.clone(), keys: stored.keys(), stored, parts };
+        let fetcher =
+            Fetcher { pending: self.clone(), keys: stored.keys(), stored, parts, running_bytes: AtomicU64::new(0) };
         let work = move || {
             let FetcherParts { tasks, stop, .. } = &fetcher.parts;
             tasks.supervise_thread("restore_files", stop, || fetcher.run());
@@ -69,6 +76,8 @@ struct Fetcher {
     stored: Arc<Stored>,
     keys: Vec<Identity>,
     parts: FetcherParts,
+    /// The size of the files that are being fetched.
+    running_bytes: AtomicU64,
 }
 
 /// One pass over the queue, with the repository open.
@@ -172,11 +181,16 @@ impl Fetcher {
 
     /// Fails if no file can be fetched now, whatever the attempt at one has said.
     fn check_source(&self, repository: &Repository) -> Result<(), Box<dyn Error>> {
-        if !self.parts.node.accepting() {
-            return Err(DISK_FULL.into());
-        }
+        self.require_room(0)?;
         // As the mount point of a disk that is gone.
         if repository.names()?.is_empty() { Err("it has no backups".into()) } else { Ok(()) }
+    }
+
+    /// Fails unless `bytes` fit on the disk and leave room for messages.
+    fn require_room(&self, bytes: u64) -> Result<(), Box<dyn Error>> {
+        let disk = self.parts.disk.check()?;
+        let is_left = disk.free_bytes >= disk.reserve_bytes.saturating_add(RESTORE_FILES_SPARE_BYTES + bytes);
+        if is_left && self.parts.node.accepting() { Ok(()) } else { Err(DISK_FULL.into()) }
     }
 
     /// Another disk at the same path lacks the files too, and that says nothing about them.
@@ -306,9 +320,13 @@ impl Fetcher {
         if self.is_settled(&content)? {
             return Ok(());
         }
-        if !self.parts.node.accepting() {
-            return Err(DISK_FULL.into());
-        }
+        let running: u64 = self.running_bytes.fetch_add(content.bytes, Ordering::Relaxed) + content.bytes;
+        let fetched = self.require_room(running).and_then(|()| self.read(round, (content, path), is_urgent));
+        self.running_bytes.fetch_sub(content.bytes, Ordering::Relaxed);
+        fetched
+    }
+
+    fn read(&self, round: &Round, (content, path): (Content, &str), is_urgent: bool) -> Result<(), Box<dyn Error>> {
         let passed = |bytes| {
             if let Some((_, arrived)) = &mut self.pending.0.state.lock().arrived {
                 *arrived += bytes;

@@ -43,6 +43,21 @@ pub struct Location {
     pub versions: VersionChoice,
 }
 
+impl Location {
+    /// Refuses a folder that the restore would move aside with the data directory `replaced`.
+    pub(super) fn check_outside(&self, replaced: &Path) -> Result<(), RestoreError> {
+        let BackupPlace::Directory(place) = &self.place else { return Ok(()) };
+        match (Path::new(&place.path).canonicalize(), replaced.canonicalize()) {
+            (Ok(source), Ok(data)) if source.starts_with(&data) => {
+                let why =
+                    "it is inside the data directory, which is moved aside: move it out, or restore the files at once";
+                Err(RestoreError::io("fetch the files later from", &source)(std::io::Error::other(why)))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
 impl From<BackupPlace> for Location {
     fn from(place: BackupPlace) -> Self {
         Self { place, versions: VersionChoice::default() }

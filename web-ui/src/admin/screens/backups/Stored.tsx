@@ -157,6 +157,7 @@ function Marks({ backup, verified }: { backup: Backup; verified: number | null }
   return (
     <span className="bk-marks">
       {backup.last_copy ? <State tone="warn">{t("backups.mark.last_copy")}</State> : null}
+      {backup.files_missing ? <State tone="warn">{t("backups.mark.lacks_files")}</State> : null}
       {backup.drilled ? <State tone="good">{t("backups.mark.drilled")}</State> : null}
       {words.map((word) => (word ? <span key={word}>{t(`backups.mark.${word}`)}</span> : null))}
     </span>
