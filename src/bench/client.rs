@@ -155,7 +155,7 @@ impl Endpoint {
 }
 
 fn tls_config(trust: &Trust) -> Result<rustls::ClientConfig, BenchError> {
-    let mut provider = holdfast_base::tls::provider();
+    let mut provider = holdfast_base::tls::browser_provider();
     // Chromium's first choice. The library's own is AES-256 with SHA-384, whose handshake costs more.
     provider.cipher_suites.sort_by_key(|suite| suite.suite() != rustls::CipherSuite::TLS13_AES_128_GCM_SHA256);
     let provider = Arc::new(provider);

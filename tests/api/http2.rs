@@ -56,7 +56,7 @@ impl Client {
 
 #[tokio::test]
 async fn a_stream_and_other_requests_share_a_connection_within_the_limits() {
-    let (mut server, owner) = Server::start_set_up(Options::default().config("[server]\nhttp2 = true\n")).await;
+    let (mut server, owner) = Server::start_set_up(Options::default()).await;
     let member = owner.invite("member", &[]).await;
     let channel = owner.channel("private", &[&member]).await;
     let client = Client::connect(&server).await;
@@ -82,8 +82,8 @@ async fn a_stream_and_other_requests_share_a_connection_within_the_limits() {
 }
 
 #[tokio::test]
-async fn it_is_off_by_default() {
-    let mut server = Server::start(Options::default()).await;
+async fn it_can_be_turned_off() {
+    let mut server = Server::start(Options::default().config("[server]\nhttp2 = false\n")).await;
     assert_eq!(handshake(&server).await.get_ref().1.alpn_protocol(), Some(&b"http/1.1"[..]));
     server.stop().await;
 }

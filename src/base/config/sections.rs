@@ -22,7 +22,7 @@ config_section! {
         /// Addresses or ranges (10.0.0.0/28) of the reverse proxies whose X-Forwarded-For header is trusted. Name every proxy of a chain.
         trusted_proxies: Vec<String> = vec!["127.0.0.1".to_owned(), "::1".to_owned()],
         /// Offer HTTP/2 beside HTTP/1.1. Needs TLS.
-        http2: bool = false,
+        http2: bool = true,
     }
 }
 

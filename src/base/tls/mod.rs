@@ -10,6 +10,7 @@ mod authority;
 mod error;
 mod files;
 mod handshake;
+mod hybrid;
 mod info;
 mod install;
 mod server;
@@ -24,6 +25,16 @@ pub use server::{ServerTls, TlsOptions, Upload, read_ca, read_served};
 #[expect(deprecated, reason = "the provider with post-quantum key exchange needs AWS-LC, a second C library")]
 pub fn provider() -> rustls::crypto::CryptoProvider {
     rustls::crypto::ring::default_provider()
+}
+
+/// The same for the client port, with a post-quantum key exchange. The groups are in Chromium's order.
+#[must_use]
+pub fn browser_provider() -> rustls::crypto::CryptoProvider {
+    use rustls::crypto::ring::kx_group::{SECP256R1, SECP384R1, X25519};
+    rustls::crypto::CryptoProvider {
+        kx_groups: vec![&hybrid::X25519MlKem768, X25519, SECP256R1, SECP384R1],
+        ..provider()
+    }
 }
 
 /// Makes the own CA in `dir` if there is none: the second node of a pair needs it even where neither does TLS itself.

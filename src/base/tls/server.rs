@@ -86,7 +86,7 @@ impl fmt::Debug for ServerTls {
 impl ServerTls {
     /// Loads the certificates of `options.dir`, making the CA and the node certificate when they are missing or due.
     pub fn open(options: TlsOptions, now_unix_seconds: i64) -> Result<ServerTls, TlsError> {
-        let provider = Arc::new(super::provider());
+        let provider = Arc::new(super::browser_provider());
         let authority = Authority::load_or_create(&options.dir, now_unix_seconds)?;
         let own = || load_own(&options, &options.hosts, (&authority, now_unix_seconds), &provider);
         let (certified, info) = match load_installed(&options.dir, &authority, &provider) {

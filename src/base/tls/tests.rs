@@ -105,6 +105,23 @@ fn clients_that_trust_the_ca_connect_with_both_versions() {
 }
 
 #[test]
+fn a_current_browser_needs_one_round_trip_and_older_clients_keep_their_groups() {
+    let dir = tempfile::tempdir().unwrap();
+    let (tls, all) = (open(dir.path()), crate::tls::browser_provider());
+    let offers = std::iter::once(all.kx_groups.clone()).chain(all.kx_groups.iter().map(|group| vec![*group]));
+    for kx_groups in offers {
+        let (first, provider) = (kx_groups[0].name(), CryptoProvider { kx_groups, ..all.clone() });
+        let mut roots = RootCertStore::empty();
+        roots.add(CertificateDer::from_pem_slice(tls.ca_pem().as_bytes()).unwrap()).unwrap();
+        let config = ClientConfig::builder_with_provider(Arc::new(provider)).with_safe_default_protocol_versions();
+        let config = config.unwrap().with_root_certificates(roots).with_no_client_auth();
+        let connection = connect(&tls, config, "localhost").unwrap();
+        assert_eq!(connection.negotiated_key_exchange_group().unwrap().name(), first);
+        assert_eq!(connection.handshake_kind(), Some(rustls::HandshakeKind::Full));
+    }
+}
+
+#[test]
 fn files_are_private_and_survive_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let first = open(dir.path());
