@@ -45,6 +45,7 @@ use holdfast_services::auth::names::SignInNames;
 use holdfast_services::auth::passwords::{PasswordPolicy, Passwords};
 use holdfast_services::auth::send_limit::SendLimiter;
 use holdfast_services::auth::setup_link::SetupLink;
+use holdfast_services::auth::shares::long_read;
 use holdfast_services::auth::sign_in_limit::SignInLimiter;
 use holdfast_services::directory::Directories;
 use holdfast_services::files::{Files, ThreadFiles};
@@ -52,7 +53,6 @@ use holdfast_services::gossip::{self, Gossip};
 use holdfast_services::notifications::{Notifier, Phones};
 use holdfast_services::realtime::{Hub, ReadMarks, SessionContext};
 use holdfast_store::node::{Answer, Node};
-use tokio::sync::Semaphore;
 
 pub use extract::{AtMachine, ClientAddress, ThroughProxy};
 pub use holdfast_services::actions::{ApiError, Problem};
@@ -225,20 +225,8 @@ impl App {
         &self,
         work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
-        static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
-        let turn = turns::for_long_read().await;
-        let place = PLACES.acquire().await.map_err(ApiError::internal)?;
         let (app, id) = (self.clone(), request_id::current());
-        // The place goes along: a client that hangs up must not let one more begin.
-        let looked = holdfast_base::workers::spawn_blocking(move || {
-            let (_held, begun) = (place, std::time::Instant::now());
-            let done = request_id::within(id, || work(&app));
-            if let Some(turn) = turn {
-                turn.end_read(begun.elapsed());
-            }
-            done
-        });
-        looked.await.map_err(ApiError::internal)?
+        long_read(turns::for_long_read().await, move || request_id::within(id, || work(&app))).await?
     }
 
     /// Encodes an answer that may be large on such a thread.

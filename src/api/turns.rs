@@ -6,7 +6,6 @@ use axum::body::{Body, HttpBody as _};
 use axum::extract::Request;
 use axum::http::Method;
 use axum::response::Response;
-use bytes::Bytes;
 use holdfast_base::clock::now_ms;
 use holdfast_services::auth::authenticate;
 use holdfast_services::auth::shares::{Party, Pool, Share, Turn};
@@ -89,19 +88,7 @@ pub(crate) async fn take(claim: Option<Claim>, answering: impl Future<Output = R
     let Some(turn) = turn.filter(|_| is_large) else { return response };
     let (parts, body) = response.into_parts();
     let bytes = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
-    Response::from_parts(parts, Body::from(Bytes::from_owner(Unwritten { bytes, _turn: turn })))
-}
-
-/// An answer that keeps its turn until the connection has written it: a client that does not read cannot pile them up.
-struct Unwritten {
-    bytes: Bytes,
-    _turn: Turn,
-}
-
-impl AsRef<[u8]> for Unwritten {
-    fn as_ref(&self) -> &[u8] {
-        &self.bytes
-    }
+    Response::from_parts(parts, Body::from(turn.until_written(bytes)))
 }
 
 #[cfg(test)]

@@ -22,6 +22,33 @@ async fn next(page: &mut Ws) -> Value {
 }
 
 #[tokio::test]
+async fn a_page_gets_the_same_list_over_its_websocket() {
+    let (mut server, owner) = Server::start_set_up(Options::plain()).await;
+    let anna = owner.invite("member", &[]).await;
+    let channel = owner.channel("private", &[&anna]).await;
+    send(&owner, &channel, json!({"body": "sign up", "receipt": true})).await;
+    let listed = anna.api.get("/notifications").await.expect(200);
+    assert_eq!(listed["items"][0]["body"], "sign up");
+
+    let (mut page, mut program) = (Ws::page(&anna.api).await, Ws::connect(&anna.api).await);
+    // More often than a user's share of unwritten answers.
+    for _ in 0..40 {
+        assert_eq!(page.ask(json!({"op": "notifications"})).await, listed);
+    }
+    let pos = page.ask(json!({"op": "ping"})).await["notified_pos"].take();
+    let since = json!({"op": "notifications", "pos": pos});
+    owner.say(&owner.channel("private", &[]).await, "not for her").await;
+    assert_eq!(page.ask(since.clone()).await, json!({"unchanged": true}));
+    owner.say(&owner.thread(&channel, 1).await, &format!("@{} in a thread", anna.username)).await;
+    next(&mut page).await;
+    assert_eq!(page.ask(since).await["items"][0]["reason"], "mention");
+    assert!(page.ask(json!({"op": "notifications", "pos": "999999"})).await["items"].is_array(), "of another history");
+    program.refused(json!({"op": "notifications"}), "invalid_body").await;
+    program.ask(json!({"op": "ping"})).await;
+    server.stop().await;
+}
+
+#[tokio::test]
 async fn replies_quotes_and_requests_in_threads_reach_whom_they_are_for() {
     let (mut server, owner) = Server::start_set_up(Options::plain()).await;
     let anna = owner.invite("member", &[]).await;

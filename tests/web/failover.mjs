@@ -12,9 +12,9 @@
 //
 // run: node --test tests/web/failover.mjs   (after `npm ci && npm run build` in web-ui)
 import assert from "node:assert/strict";
-import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { after, before } from "node:test";
 import { fill, launch, patience, steps, texts } from "./browser.mjs";
+import { wish } from "./pair-wishes.mjs";
 
 const [FIRST, SECOND] = [process.env.HOLDFAST_URL, process.env.HOLDFAST_OTHER_URL].map((url) => (url ?? "").replace(/\/$/, ""));
 const SETUP_LINK = process.env.HOLDFAST_SETUP_LINK ?? "";
@@ -82,13 +82,6 @@ const confirmed = async (page, text) => {
 async function say(page, t, text) {
   await composer(page, t).fill(text);
   await composer(page, t).press("Enter");
-}
-
-/** Asks for something to be done to the pair; `done` waits until it was. */
-function wish(word) {
-  writeFileSync(`${PAIR_FILE}.new`, `${word}\n`);
-  renameSync(`${PAIR_FILE}.new`, PAIR_FILE);
-  return { done: () => until(word, () => !existsSync(PAIR_FILE)) };
 }
 
 const call = (page, method, path, body, more = {}) =>

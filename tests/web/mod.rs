@@ -461,6 +461,11 @@ fn with_a_pair(script: &str, also: &[(&str, &str)]) {
 }
 
 #[test]
+fn a_failover_costs_a_page_one_request() {
+    with_a_pair("catch-up.mjs", &[]);
+}
+
+#[test]
 fn pages_follow_the_active_node() {
     with_a_pair("failover.mjs", &[]);
 }

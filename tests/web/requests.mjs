@@ -34,6 +34,16 @@ await ask(olivia.token, "POST", messages, {
 	body: "Good morning",
 });
 
+const { channel: row } = await ask(olivia.token, "POST", "/channels", {
+	kind: "public",
+	name: "news",
+	member_ids: [xiaoyu.user.id],
+});
+await ask(olivia.token, "POST", `/channels/${row.id}/messages`, {
+	client_id: randomUUID(),
+	body: "In the sidebar",
+});
+
 const page = await (
 	await signedIn(browser, xiaoyu.token, { patienceMs: WAIT_MS })
 ).newPage();
@@ -42,7 +52,7 @@ page.on("request", (request) => {
 	const path = request.url().split("/api/v1")[1];
 	if (path)
 		requests.push(
-			`${request.method()} ${path.replace(channel.id, "{channel}").replace(/ids=.*/, "ids={shown}")}`,
+			`${request.method()} ${path.replace(channel.id, "{channel}").replace(row.id, "{row}").replace(/ids=.*/, "ids={shown}")}`,
 		);
 });
 page.on("websocket", (socket) =>
@@ -57,6 +67,12 @@ after(async () => {
 });
 
 test("the benchmark makes the requests of a page's start", async () => {
+	// The first messages are requested while the chat's code is still on its way.
+	const firstPage = page.waitForRequest(/messages\?around/);
+	await page.route("**/assets/chat-*.js", async (route) => {
+		await firstPage;
+		await route.continue();
+	});
 	await page.goto(`${URL_BASE}/c/${channel.id}`);
 	await page.getByText("Good morning").first().waitFor();
 	const expected = START.trim().split("\n");
@@ -69,6 +85,22 @@ test("the benchmark makes the requests of a page's start", async () => {
 	assert.deepEqual(
 		usual(),
 		new Set(expected.map((path) => `GET ${path}`)),
+	);
+	const isEarly = (one) => one === "GET /channels" || one.includes("?around");
+	assert.equal(requests.filter(isEarly).length, 2, "none is repeated");
+});
+
+test("Chromium gets HTTP/2 and the post-quantum key exchange", async () => {
+	const protocol = await page.context().newCDPSession(page);
+	await protocol.send("Network.enable");
+	const received = new Promise((resolve) =>
+		protocol.once("Network.responseReceived", resolve),
+	);
+	await page.evaluate(() => fetch("/healthz").then(({ ok }) => ok));
+	const { response } = await received;
+	assert.deepEqual(
+		[response.protocol, response.securityDetails.keyExchangeGroup],
+		["h2", "X25519MLKEM768"],
 	);
 });
 

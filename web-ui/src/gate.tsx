@@ -54,11 +54,13 @@ interface Props {
   home?: string;
   /** With sites, runs before the first request of somebody who is signed in. */
   onSites?: (() => Promise<void>) | undefined;
+  /** Runs when somebody may go inside, whose code may still be loading. */
+  onAdmitted?: ((me: Me) => void) | undefined;
   /** Replaces the sign-in page. */
   signIn?: ComponentType | undefined;
 }
 
-export function Gate({ inside, home = "/", onSites, signIn }: Props) {
+export function Gate({ inside, home = "/", onSites, onAdmitted, signIn }: Props) {
   const SignIn = signIn ?? LoginPage;
   const token = useSyncExternalStore(subscribeToken, getToken);
   const [place, setPlace] = useState<Place>(PLACES[window.location.pathname] ?? "app");
@@ -123,13 +125,14 @@ export function Gate({ inside, home = "/", onSites, signIn }: Props) {
           server={server}
           inside={inside}
           onSites={server.rehearsal ? undefined : onSites}
+          onAdmitted={onAdmitted}
         />
       )}
     </Suspense>
   );
 }
 
-function SignedInGate({ server, inside: Inside, onSites }: Props & { server: ServerInfo }) {
+function SignedInGate({ server, inside: Inside, onSites, onAdmitted }: Props & { server: ServerInfo }) {
   const [me, setMe] = useState<Me | null>(null);
   const [failure, setFailure] = useState<unknown>(null);
   const load = useCallback(() => {
@@ -140,9 +143,10 @@ function SignedInGate({ server, inside: Inside, onSites }: Props & { server: Ser
       .then(async (found) => {
         await resumeAs(found.user.id);
         followAccount(found.user.locale, found.settings.default_locale);
+        if (!found.user.must_change_password && !found.second_factor_needed) onAdmitted?.(found);
         setMe(found);
       }, setFailure);
-  }, [onSites]);
+  }, [onSites, onAdmitted]);
   useEffect(() => {
     load();
     window.addEventListener(ME_CHANGED, load);

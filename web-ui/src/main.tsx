@@ -13,6 +13,7 @@ import { needTexts, startI18n } from "./i18n";
 import { keepAppCached } from "./offline/register";
 import { keepFieldsOffDisk } from "./session/fields";
 import { finishEndedSessions } from "./session/start";
+import { beginHeadStart } from "./store/head-start";
 import { ErrorBoundary } from "./ui/failure";
 import { followNewVersion } from "./ui/new-version";
 import { Overlay } from "./ui/overlay";
@@ -42,11 +43,15 @@ if (root) {
   keepAppCached();
   followNewVersion();
   acceptLaunches();
-  Promise.all([polyfills(), startI18n(), isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
+  const [polyfilled, translated] = [polyfills(), startI18n()];
+  // Beside the requests that ask who is signed in, and not after them. If it fails, the chat says so when it is shown.
+  if (getToken() && !isConsole && !isFile && !isEmbedded)
+    Promise.resolve(polyfilled)
+      .then(loadChat)
+      .catch(() => undefined);
+  Promise.all([polyfilled, translated, isEmbedded ? import("./embed") : undefined]).then(async ([, , embed]) => {
     keepFieldsOffDisk();
     finishEndedSessions();
-    // Beside the requests that ask who is signed in, and not after them. If it fails, the chat says so when it is shown.
-    if (getToken() && !isConsole && !isFile && !isEmbedded) loadChat().catch(() => undefined);
     await embed?.ready();
     createRoot(root).render(
       <StrictMode>
@@ -62,6 +67,7 @@ if (root) {
               inside={isConsole ? Console : isFile ? FilePage : Chat}
               home={isConsole ? HOME : "/"}
               onSites={isConsole || isFile ? undefined : watchSites}
+              onAdmitted={isConsole || isFile ? undefined : beginHeadStart}
               signIn={embed?.TicketSignIn}
             />
           </ErrorBoundary>

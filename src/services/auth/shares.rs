@@ -5,11 +5,13 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use crate::actions::ApiError;
 use crate::limits;
 
 /// Who has a share.
@@ -112,6 +114,43 @@ impl Turn {
     pub fn end_read(self, took: Duration) {
         *self.share.last_read.lock() = took;
     }
+
+    /// Keeps the turn until a connection has written the answer, so that a client that does not read cannot pile answers up.
+    #[must_use]
+    pub fn until_written(self, bytes: Bytes) -> Bytes {
+        struct Unwritten {
+            bytes: Bytes,
+            _turn: Turn,
+        }
+        impl AsRef<[u8]> for Unwritten {
+            fn as_ref(&self) -> &[u8] {
+                &self.bytes
+            }
+        }
+        Bytes::from_owner(Unwritten { bytes, _turn: self })
+    }
+}
+
+/// Runs a long read of the state on a blocking thread, a few at a time. `turn` is from [`Share::enter_long_read`].
+///
+/// # Errors
+/// The work panicked, or the server is stopping.
+pub async fn long_read<T: Send + 'static>(
+    turn: Option<Turn>,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, ApiError> {
+    static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
+    let place = PLACES.acquire().await.map_err(ApiError::internal)?;
+    // The place goes along: a client that hangs up must not let one more begin.
+    let read = holdfast_base::workers::spawn_blocking(move || {
+        let (_held, begun) = (place, Instant::now());
+        let done = work();
+        if let Some(turn) = turn {
+            turn.end_read(begun.elapsed());
+        }
+        done
+    });
+    read.await.map_err(ApiError::internal)
 }
 
 async fn pause(time: Duration) {

@@ -57,6 +57,30 @@ pub(super) struct Changes {
     overflowed: bool,
 }
 
+/// How far notifications have been queued for the sessions.
+#[derive(Default)]
+pub(super) struct Dispatched {
+    /// The position of the last batch that was finished.
+    done: u64,
+    /// The position of the batch in progress.
+    running: Option<u64>,
+}
+
+impl Dispatched {
+    pub(super) const fn begin(&mut self, pos: u64) {
+        self.running = Some(pos);
+    }
+
+    pub(super) fn end(&mut self) {
+        self.done = self.running.take().unwrap_or(self.done);
+    }
+
+    /// The position up to which nothing is outstanding, when everything up to `published` has been through `waiting`.
+    pub(super) const fn pos(&self, waiting: &Changes, published: u64) -> u64 {
+        if self.running.is_none() && waiting.queued.is_empty() { published } else { self.done }
+    }
+}
+
 impl Changes {
     pub(super) fn push(&mut self, change: Change) {
         self.overflowed |= self.queued.len() >= NOTIFICATION_QUEUE_MAX;
@@ -75,6 +99,20 @@ impl Changes {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_change_counts_as_dispatched_only_after_its_batch() {
+        let (mut changes, mut dispatched) = (Changes::default(), Dispatched::default());
+        assert_eq!(dispatched.pos(&changes, 4), 4);
+        changes.push(Change::Message { id: ChannelId(1), seq: 1 });
+        assert!(dispatched.pos(&changes, 5) < 5);
+        changes.take();
+        dispatched.begin(5);
+        assert!(dispatched.pos(&changes, 6) < 5);
+        changes.push(Change::Message { id: ChannelId(1), seq: 2 });
+        dispatched.end();
+        assert_eq!(dispatched.pos(&changes, 7), 5);
+    }
 
     #[test]
     fn an_overflow_is_reported_once_and_the_queue_works_again() {

@@ -26,7 +26,7 @@ use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, broadcast};
 
-use super::changes::{Change, Changes};
+use super::changes::{Change, Changes, Dispatched};
 use super::counts::PendingCounts;
 use super::events::{PassingEvent, WatchedPerson, encode};
 use super::fetch_turns::FetchTurns;
@@ -86,6 +86,7 @@ struct State {
     /// How many sessions get `notification` events.
     notified: usize,
     changes: Changes,
+    dispatched: Dispatched,
     /// The replies that have not been checked for keywords.
     replies: Changes,
     online_mentions: OnlineMentions,
@@ -321,10 +322,29 @@ impl Hub {
         wakes.into_iter().for_each(Waker::wake);
     }
 
-    /// Waits for changes that may notify somebody.
+    /// The position up to which every notification is in its session's queue.
+    pub(super) fn notified_pos(&self) -> u64 {
+        let state = self.state.lock();
+        state.dispatched.pos(&state.changes, state.pos)
+    }
+
+    /// Whether an event after `pos` may have notified a session's user.
+    pub(super) fn may_have_notified(&self, session: &Session, pos: u64) -> bool {
+        let state = self.state.lock();
+        let channels = session.channels.lock();
+        let audiences = channels.iter().copied().map(Audience::Channel).chain([Audience::User(session.user)]);
+        pos > state.pos || state.ring.may_have_after(pos, audiences)
+    }
+
+    /// Waits for changes that may notify somebody. The caller has finished the previous ones.
     pub(crate) async fn next_changes(&self) -> Vec<Change> {
+        self.state.lock().dispatched.end();
         self.changed.notified().await;
-        let (changes, overflowed) = self.state.lock().changes.take();
+        let (changes, overflowed) = {
+            let state = &mut *self.state.lock();
+            state.dispatched.begin(state.pos);
+            state.changes.take()
+        };
         if overflowed {
             let frame = encode(&PassingEvent::Notification { notification: None, quiet: false });
             self.online_here().into_iter().for_each(|user| self.send_notification(user, &frame));

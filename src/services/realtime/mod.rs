@@ -10,6 +10,7 @@ mod fetch_turns;
 mod flushes;
 mod history;
 mod hub;
+mod inbox;
 mod notification;
 mod online;
 mod outbox;

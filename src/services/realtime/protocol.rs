@@ -36,13 +36,13 @@ pub(super) struct Raw<'a> {
     /// 1 to 64 bytes, which the response echoes.
     #[serde(borrow)]
     id: Cow<'a, str>,
-    /// `hello`, `send`, `edit`, `delete`, `read`, `typing`, `watch` or `ping`.
+    /// `hello`, `send`, `edit`, `delete`, `read`, `typing`, `watch`, `notifications` or `ping`.
     #[serde(borrow)]
     op: Cow<'a, str>,
     /// For `hello`, unless the upgrade request had it.
     #[serde(borrow, default)]
     token: Cow<'a, str>,
-    /// For `hello`, to resume.
+    /// For `hello`, to resume. Optional for `notifications`: up to where the client has them.
     #[serde(borrow, default)]
     pos: Cow<'a, str>,
     /// For `send`, `edit`, `delete`, `read` and `typing`.
@@ -105,6 +105,8 @@ pub(super) enum Op {
     Typing { channel: ChannelId },
     /// Hear of the presence and status of these distinct people.
     Watch { people: Vec<UserId> },
+    /// List what waits for the user, unless nothing was added after `pos`.
+    Notifications { pos: Option<u64> },
     /// Ask whether the server is there.
     Ping,
 }
@@ -170,6 +172,7 @@ impl Raw<'_> {
             "read" => &["channel_id", "seq", "message_id"],
             "typing" => &["channel_id"],
             "watch" => &["user_ids"],
+            "notifications" => &["pos"],
             "ping" => &[],
             other => return Err(ApiError::invalid_body(format!("unknown op `{}`", other.escape_debug()))),
         };
@@ -211,6 +214,7 @@ impl Raw<'_> {
             }),
             "typing" => Ok(Op::Typing { channel: channel(&self.channel_id)? }),
             "watch" => Ok(Op::Watch { people: people(&self.user_ids.ok_or_else(|| missing("user_ids"))?)? }),
+            "notifications" => Ok(Op::Notifications { pos: position(&self.pos)? }),
             _ => Ok(Op::Ping),
         }
     }
@@ -337,11 +341,14 @@ pub(super) fn ok(id: &str, body: impl Serialize) -> Bytes {
     encode(&Ok_ { id, ok: body })
 }
 
-/// A position alone, the answer to `ping`.
+/// The answer to `ping`.
 #[derive(Serialize)]
 pub(super) struct PosBody {
     #[serde(serialize_with = "position_text")]
     pub(super) pos: u64,
+    /// On a connection with notifications: all of them up to this position came before this answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) notified_pos: Option<String>,
 }
 
 /// An empty body.

@@ -227,6 +227,11 @@ impl Ring {
         })
     }
 
+    /// Whether these audiences may have an event after `pos`, other than reactions, confirmations, votes and other members' changes.
+    pub(super) fn may_have_after(&self, pos: u64, mut audiences: impl Iterator<Item = Audience>) -> bool {
+        pos < self.complete_from || audiences.any(|audience| self.indexes(audience, Lane::All, pos).next().is_some())
+    }
+
     /// The indexes in `kept` of what a session has missed after `pos`, in order.
     fn missed(&self, pos: u64, audiences: impl IntoIterator<Item = Audience>, selective: bool) -> Vec<usize> {
         let passed = self.kept.partition_point(|(kept, _)| kept.pos <= pos);

@@ -103,7 +103,7 @@ pub(super) struct Session {
     /// Of a bot with a token: the admin who issued it.
     pub(super) sponsor: Option<UserId>,
     /// The user's share of the server.
-    share: Arc<Share>,
+    pub(super) share: Arc<Share>,
     pub(super) user: UserId,
     pub(super) session: SessionId,
     address: IpAddr,
@@ -121,8 +121,10 @@ pub(super) struct Session {
     admin: AtomicBool,
     pub(super) outbox: Outbox,
     /// In order: some people are in thousands.
-    channels: Mutex<Vec<ChannelId>>,
+    pub(super) channels: Mutex<Vec<ChannelId>>,
     unanswered: AtomicU32,
+    /// A `notifications` request is in progress.
+    pub(super) is_listing: AtomicBool,
     started: Instant,
     /// When the client was last heard, in seconds after `started`.
     heard_seconds: AtomicU64,
@@ -147,6 +149,7 @@ impl Session {
             outbox: Outbox::default(),
             channels: Mutex::default(),
             unanswered: AtomicU32::new(0),
+            is_listing: AtomicBool::new(false),
             started: Instant::now(),
             heard_seconds: AtomicU64::new(0),
         }
@@ -466,7 +469,10 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
     }
     match op {
         Op::Hello { .. } => say(protocol::error(Some(&id), &ApiError::invalid_body("already greeted".to_owned()))),
-        Op::Ping => say(protocol::ok(&id, PosBody { pos: context.hub.pos() })),
+        Op::Ping => {
+            let notified_pos = session.notified.then(|| context.hub.notified_pos().to_string());
+            say(protocol::ok(&id, PosBody { pos: context.hub.pos(), notified_pos }));
+        }
         Op::Read { channel, seq, .. } => {
             context.read_marks.note(session.user, channel, seq);
             say(protocol::ok(&id, Empty {}));
@@ -485,6 +491,11 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
             Ok(()) => protocol::ok(&id, Empty {}),
             Err(error) => protocol::error(Some(&id), &error),
         }),
+        Op::Notifications { pos } => {
+            if let Err(error) = super::inbox::request(context, session, (&id, pos)) {
+                say(protocol::error(Some(&id), &error));
+            }
+        }
         Op::Send { channel, client_id, body, mentions, quote, data, .. } => {
             let text = Text { channel, writer: Some(session.user), body: &body, chosen: &mentions };
             let calls = messages::calls(&context.names, &context.node, text);
@@ -512,7 +523,7 @@ fn check_message_id(view: &impl View, user: UserId, op: &Op) -> Result<(), ApiEr
         Op::Send { channel, client_id, quote, quote_id, .. } => {
             messages::require_source_ids(view, (user, client_id), [((*channel, *quote), *quote_id)])
         }
-        Op::Hello { .. } | Op::Typing { .. } | Op::Watch { .. } | Op::Ping => Ok(()),
+        Op::Hello { .. } | Op::Typing { .. } | Op::Watch { .. } | Op::Notifications { .. } | Op::Ping => Ok(()),
     }
 }
 

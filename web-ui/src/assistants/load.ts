@@ -38,7 +38,10 @@ export function useFreshOverview(isAdmin: boolean): void {
   }, [isAdmin]);
 }
 
-/** After each connection, because passing events are not replayed. */
+/** Whether there may be answers or cases to keep current. */
+export const hasAssistants = (): boolean => overview.get()?.enabled !== false || Boolean(overview.get()?.desks.length);
+
+/** After a connection, because passing events are not replayed. */
 export async function refreshAssistants(): Promise<void> {
   await refreshOverview();
   heldPart()?.refresh();

@@ -2,7 +2,7 @@
 import "./drafts.css";
 
 export { Alike } from "./Alike";
-export { hear, keeperOf, refresh } from "./keeper";
+export { hear, keeperOf, refresh, retry } from "./keeper";
 export { StrandedDrafts, StrandedRow } from "./Stranded";
 
 /** Its texts are those of the chat. */

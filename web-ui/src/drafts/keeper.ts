@@ -209,3 +209,4 @@ export function keeperOf(store: LiveStore): Keeper {
 
 export const hear = (store: LiveStore, draft: Draft) => keeperOf(store).hear(draft);
 export const refresh = (store: LiveStore) => keeperOf(store).refresh();
+export const retry = (store: LiveStore) => keeperOf(store).flush();

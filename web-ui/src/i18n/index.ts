@@ -208,6 +208,7 @@ const clusterWording: PostProcessorModule = {
 
 export async function startI18n(): Promise<void> {
   const locale = embedLocale ?? storedLocale() ?? browserLocale() ?? "en";
+  wanted = locale;
   await i18next
     .use(initReactI18next)
     .use(clusterWording)

@@ -76,6 +76,9 @@ export function heardOf(store: LiveStore, event: LiveEvent): void {
   ask(store, [...held.get().keys()].filter(touched)).catch(() => undefined);
 }
 
+/** Asks again for those that were not answered. */
+export const retry = (store: LiveStore): Promise<void> => ask(store, []);
+
 /** Asks anew for all of them: something may have been missed. */
 export const refresh = (store: LiveStore): Promise<void> => ask(store, [...held.get().keys()]);
 

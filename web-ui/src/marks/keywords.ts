@@ -8,8 +8,8 @@ let requests = 0;
 /** After a failure the keywords are not marked until the next connection. */
 export async function refreshKeywords(store: LiveStore): Promise<void> {
   const request = ++requests;
-  const answer = await unwrap(http.GET("/api/v1/me/keywords")).catch(() => undefined);
-  if (!answer || request !== requests || String(answer.keywords) === String(store.get().keywords)) return;
+  const answer = await unwrap(http.GET("/api/v1/me/keywords"));
+  if (request !== requests || String(answer.keywords) === String(store.get().keywords)) return;
   store.apply((state) => ({ ...state, keywords: answer.keywords }));
 }
 

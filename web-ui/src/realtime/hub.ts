@@ -168,9 +168,9 @@ export class Hub {
     else this.tell({ type: "watch", ids });
   }
 
-  /** Makes a request over the socket, if this tab owns it. False: it has to be made over HTTP. */
-  ask(request: Record<string, unknown>): Promise<boolean> {
-    return this.socket?.ask(request) ?? Promise.resolve(false);
+  /** Makes a request over the socket, if this tab owns it. Null: it has to be made over HTTP. */
+  ask(request: Record<string, unknown>): Promise<object | null> {
+    return this.socket?.ask(request) ?? Promise.resolve(null);
   }
 
   private lead(): void {

@@ -110,7 +110,7 @@ describe("the socket", () => {
 
   test("says whether a request was confirmed, so that the others are made over HTTP", async () => {
     const request = { op: "typing", channel_id: "7" };
-    expect(await socket.ask(request)).toBe(false);
+    expect(await socket.ask(request)).toBeNull();
     last().opened();
     last().says({ id: "1", ok: { session_id: "2", pos: "9", resumed: true, selective: true, pause_ms: 40 } });
     expect(hellos).toMatchObject([{ selective: true, pauseMs: 40 }]);
@@ -120,7 +120,7 @@ describe("the socket", () => {
     vi.advanceTimersByTime(3_000);
     asked.push(socket.ask(request));
     last().onclose?.({ code: 1006 });
-    expect(await Promise.all(asked)).toEqual([true, false, false, false]);
+    expect(await Promise.all(asked)).toEqual([{}, null, null, null]);
   });
 
   test("notices a server that went silent", () => {

@@ -5,6 +5,7 @@ import { me } from "../api/calls";
 import { probe } from "../api/node-probe";
 import { find, hurry } from "../api/node-search";
 import { backoffMs, clean, departure, here, learn, MOVED, paired, settle } from "../api/nodes";
+import { comparePos } from "../api/position";
 import { demandFactor, FACTOR_NEEDED } from "../api/session";
 import { currentSite, WRONG_SITE } from "../api/site";
 import type { LiveEvent } from "./events";
@@ -17,6 +18,8 @@ export interface Terms {
   selective: boolean;
   /** How long to wait before fetching anything: many pages have returned at once. */
   pauseMs: number;
+  /** Up to this position, the previous connection has delivered every notification. */
+  notifiedPos?: string | undefined;
 }
 
 export interface SocketOptions {
@@ -66,6 +69,7 @@ interface Frame {
     addresses?: unknown;
     selective?: boolean;
     pause_ms?: number;
+    notified_pos?: string;
     standby?: unknown;
   };
   error?: { code: string; active?: unknown; addresses?: unknown };
@@ -90,6 +94,8 @@ export class LiveSocket {
   private probeTimer: ReturnType<typeof setInterval> | undefined;
   private stopped = false;
   private pingedMs = 0;
+  /** From the last pong. */
+  private notifiedPos: string | undefined;
   /** When the ping was sent for which the connection was given up. */
   silentSinceMs: number | undefined;
   /** The node that the socket is, or was, connected to. */
@@ -106,7 +112,7 @@ export class LiveSocket {
   /** The server has welcomed this socket, and knows `watch`. An older one would close the connection. */
   private canWatch = false;
   /** The requests that wait for their answer, by id. */
-  private readonly waiting = new Map<string, (isDone: boolean) => void>();
+  private readonly waiting = new Map<string, (answer: object | null) => void>();
 
   constructor(private readonly options: SocketOptions) {
     window.addEventListener("online", this.retryNow);
@@ -131,18 +137,18 @@ export class LiveSocket {
     if (this.canWatch && ids.length > 0) this.send({ op: "watch", user_ids: ids });
   }
 
-  /** Makes a request. False: it was refused, or it is not known whether it was done. */
-  ask(request: Record<string, unknown>): Promise<boolean> {
-    if (!this.canWatch || !navigator.onLine) return Promise.resolve(false);
+  /** Makes a request, and returns its answer. Null: it was refused, or it is not known whether it was done. */
+  ask(request: Record<string, unknown>): Promise<object | null> {
+    if (!this.canWatch || !navigator.onLine) return Promise.resolve(null);
     this.send(request);
     const id = String(this.requests);
     return new Promise((resolve) => {
-      const end = (isDone: boolean) => {
+      const end = (answer: object | null) => {
         clearTimeout(timer);
         this.waiting.delete(id);
-        resolve(isDone);
+        resolve(answer);
       };
-      const timer = setTimeout(() => end(false), ANSWER_TIMEOUT_MS);
+      const timer = setTimeout(() => end(null), ANSWER_TIMEOUT_MS);
       this.waiting.set(id, end);
     });
   }
@@ -272,7 +278,8 @@ export class LiveSocket {
     }
     this.stopAwaitingPong();
     const { id = "", ok, error } = frame as Frame;
-    this.waiting.get(id)?.(!error);
+    this.notifiedPos = ok?.notified_pos ?? this.notifiedPos;
+    this.waiting.get(id)?.(ok ?? null);
     if (error) {
       if (error.code === "unauthenticated" || error.code === "session_expired") this.over();
       if (error.code === WRONG_SITE) {
@@ -309,7 +316,11 @@ export class LiveSocket {
     this.silentSinceMs = undefined;
     this.pingedMs = Date.now();
     settle(this.target);
-    this.options.onHello({ pos, resumed, history, replaced, selective: this.canWatch, pauseMs });
+    // Only up to the position of the resume is this node known to have the same history.
+    const [seen, told] = [this.options.pos(), this.notifiedPos];
+    const notifiedPos = seen !== null && told !== undefined ? [seen, told].sort(comparePos)[0] : undefined;
+    this.notifiedPos = undefined;
+    this.options.onHello({ pos, resumed, history, replaced, selective: this.canWatch, pauseMs, notifiedPos });
     if (this.stopped) return;
     this.options.onStatus("online", null);
     const everyMs = currentSite() !== null ? SITE_PING_EVERY_MS : paired() ? PAIR_PING_EVERY_MS : PING_EVERY_MS;
@@ -389,7 +400,7 @@ export class LiveSocket {
     const socket = this.socket;
     this.socket = null;
     this.canWatch = false;
-    for (const end of this.waiting.values()) end(false);
+    for (const end of this.waiting.values()) end(null);
     if (socket) socket.onopen = socket.onmessage = socket.onclose = null;
     return socket;
   }

@@ -34,14 +34,15 @@ async function fetchMentions(entries: readonly ChannelEntry[]): Promise<Message[
   return found;
 }
 
-/** After a failure the badges stay as they are until the next mention or connection. */
+/** After a failure the badges stay as they are until the next mention or connection. Throws ApiError. */
 export async function refreshMentions(store: LiveStore): Promise<void> {
   const isRunning = outdated.has(store);
   outdated.set(store, isRunning);
   if (isRunning) return;
   const { channels, me } = store.get();
   const entries = Object.values(channels).filter((entry) => isMuted(entry) && unreadCount(entry) > 0);
-  const found = (await fetchMentions(entries).catch(() => undefined))?.filter((one) => isMentioned(one, me.id));
+  const fetching = fetchMentions(entries);
+  const found = (await fetching.catch(() => undefined))?.filter((one) => isMentioned(one, me.id));
   if (found) {
     store.apply((held) =>
       entries.reduce((state, { channel: { id } }) => {
@@ -53,16 +54,17 @@ export async function refreshMentions(store: LiveStore): Promise<void> {
   const isOutdated = outdated.get(store);
   outdated.delete(store);
   if (isOutdated && !store.stopped) await refreshMentions(store);
+  else await fetching;
 }
 
-export function hearMentions(store: LiveStore, event: LiveEvent): void {
+export async function hearMentions(store: LiveStore, event: LiveEvent): Promise<void> {
   const { channels, me } = store.get();
-  if (event.event === "membership.updated" && isMuted(channels[event.channel_id])) void refreshMentions(store);
+  if (event.event === "membership.updated" && isMuted(channels[event.channel_id])) await refreshMentions(store);
   if (event.event !== "message.created" && event.event !== "message.updated") return;
   const { message } = event;
   const entry = channels[message.channel_id];
   // An event does not say whether the user is in a mentioned department. An edit may have removed a mention.
   const matters = isMentioned(message, me.id) || message.departments || entry?.mentioned_seqs?.includes(message.seq);
   if (isMuted(entry) && (matters || (event.event === "message.updated" && outdated.has(store))))
-    void refreshMentions(store);
+    await refreshMentions(store);
 }

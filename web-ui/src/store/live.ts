@@ -8,11 +8,10 @@ import { refreshServerInfo } from "../api/server-info";
 import { getToken, setToken } from "../api/session";
 import { currentSite, isThisSite } from "../api/site";
 import type { Me, Message, MessagePage, PollState } from "../api/types";
-import { loadAssistants, notifyAssistants, refreshAssistants, resetAssistants } from "../assistants/load";
+import { loadAssistants, notifyAssistants, resetAssistants } from "../assistants/load";
 import { useIsAssistant } from "../assistants/overview";
 import { heldButtons, loadButtons, rawActions } from "../buttons/load";
 import { loadDrafts } from "../drafts/load";
-import { isEmbedded } from "../embed/mode";
 import { loadFiles } from "../files/load";
 import type { Uploads } from "../files/uploads";
 import { loadForward } from "../forward/load";
@@ -28,13 +27,15 @@ import { loadSidebar } from "../sidebar/load";
 import { heldSites, loadSites } from "../sites/load";
 import { loadSlash } from "../slash/load";
 import { loadThreads } from "../threads/load";
-import { refreshCalls, resetCalls } from "../voice-calls/list";
+import { resetCalls } from "../voice-calls/list";
 import { loadVoiceCalls, notifyVoiceCalls } from "../voice-calls/load";
 import { callRecordOf } from "../voice-calls/message";
 import { loadBeside, saveBeside } from "./beside";
+import { CatchUp } from "./catch-up";
 import { dropExpired, expireCopies, expireImported } from "./copies";
 import { dropExpiredQuotes } from "./expired-quotes";
 import { Fetcher } from "./fetcher";
+import { type FirstPage, PAGE_ROWS, pageAround, takeHeadStart } from "./head-start";
 import { loadOutbox } from "./keep";
 import { hasMarks } from "./marks";
 import { expireLabels, forgetLabels } from "./namesakes";
@@ -44,7 +45,7 @@ import { People } from "./people";
 import { pollOf, putPoll } from "./polls";
 import * as reduce from "./reduce";
 import { Sender } from "./sender";
-import { fetchSnapshot, putSnapshot } from "./snapshot";
+import { fetchSnapshot, type Snapshot } from "./snapshot";
 import {
   type Attached,
   type Beside,
@@ -61,8 +62,6 @@ import { firstSeq, lastSeq } from "./timeline";
 import { UnlistedThreads } from "./unlisted-threads";
 import { nameWatched, onWatched, useWatched } from "./watched";
 
-/** Messages per fetch. */
-const PAGE_ROWS = 60;
 /** Between two counts of the same channel, however many people come. */
 const COUNT_PAUSE_MS = 400;
 const READ_PAUSE_MS = 400;
@@ -71,10 +70,6 @@ const TYPING_PAUSE_MS = 3_000;
 const EXPIRY_PAUSE_MS = 1_000;
 const WAITING_RETRY_MS = 15_000;
 
-/** Lets a part that comes later do something, once it is there. */
-const withPart = <Part>(load: () => Promise<Part>, act: (part: Part) => unknown): void =>
-  void load().then(act, () => undefined);
-
 export class LiveStore {
   private state: LiveState;
   private readonly listeners = new Set<() => void>();
@@ -82,6 +77,7 @@ export class LiveStore {
   private readonly sender: Sender;
   private readonly fetching = new Map<string, Promise<void>>();
   private readonly fetcher = new Fetcher((change) => this.apply(change));
+  private readonly lists = new CatchUp(this);
   readonly people = new People(() => this.state, this.fetcher);
   /** By channel: the `memberEpoch` that its member count is of. */
   private readonly counted: Record<string, number> = {};
@@ -95,6 +91,8 @@ export class LiveStore {
   private lastWaitingRetryMs = 0;
   private uploader: Promise<Uploads> | undefined;
   private unlistedThreads = new UnlistedThreads();
+  /** Usable until the first event or resync, which it may lack. */
+  private firstPage: FirstPage | undefined;
   private readonly leftUnread = new Set<string>();
   /** Has an event, named by the conversation's ID, for each `sendAndShow`. */
   readonly sent = new EventTarget();
@@ -126,7 +124,9 @@ export class LiveStore {
 
   /** Fetches the first state and joins the stream. */
   async start(): Promise<void> {
-    const { pos, history } = await this.fetchAll();
+    const early = takeHeadStart(this.me);
+    const { pos, history } = await this.fetchAll(early?.snapshot);
+    this.firstPage = early?.firstPage;
     const carried = (await heldSites()?.restoreState(this, history)) ?? [];
     if (this.stopped) return;
     const unsent = new Map([...carried, ...loadOutbox(this.me.user.id)].map((item) => [item.client_id, item]));
@@ -146,6 +146,7 @@ export class LiveStore {
       startHistory: history,
       onReplaced: this.onReplaced,
       onEvent: (event) => {
+        this.firstPage = undefined;
         if (event.event === "message.created" || event.event === "message.updated")
           heldSites()?.noteMessage(this, event.message);
         if (event.event === "settings.updated") void refreshServerInfo();
@@ -158,20 +159,21 @@ export class LiveStore {
         this.set(reduce.reduceEvent(held, event, Date.now()));
         if (event.event === "messages.expired") this.expire(event.channel_id, event.before_ms);
         if (/^(?:message\.|reply\.|replies\.|read_by$|channel\.updated$)/.test(event.event))
-          withPart(loadMarks, ({ hear }) => hear(event));
+          this.lists.withPart(loadMarks, ({ hear }) => hear(event));
         if (/^(?:message\.updated|channel\.created|member\.removed)$/.test(event.event))
-          withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
+          this.lists.withPart(loadLinks, ({ heardOf }) => heardOf(this, event));
         if (event.event === "press.updated") heldButtons()?.changedPress.put(event);
-        if (event.event === "draft.updated") withPart(loadDrafts, ({ hear }) => hear(this, event.draft));
-        if (event.event === "planned.updated") withPart(loadPlanned, ({ heardOf }) => heardOf(event));
-        if (event.event === "moderation.changed") withPart(loadModeration, ({ refresh }) => refresh());
-        if (event.event === "command.answered") withPart(loadSlash, ({ heardOf }) => heardOf(event));
-        if (event.event === "sidebar.updated") withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
-        if (event.event === "keywords.updated") this.fetchKeywords();
-        if (/^(?:message\.|membership\.)/.test(event.event) && this.hasMuted())
-          withPart(loadSidebar, ({ hearMentions }) => hearMentions(this, event));
+        if (event.event === "draft.updated") this.lists.withPart(loadDrafts, ({ hear }) => hear(this, event.draft));
+        if (event.event === "planned.updated") this.lists.withPart(loadPlanned, ({ heardOf }) => heardOf(event));
+        if (event.event === "moderation.changed") this.lists.withPart(loadModeration, ({ refresh }) => refresh());
+        if (event.event === "command.answered") this.lists.withPart(loadSlash, ({ heardOf }) => heardOf(event));
+        if (event.event === "sidebar.updated")
+          this.lists.withPart(loadSidebar, ({ hear }) => hear(this, event.sidebar));
+        if (event.event === "keywords.updated") this.lists.fetchKeywords();
+        if (/^(?:message\.|membership\.)/.test(event.event) && this.lists.hasMuted())
+          this.lists.withPart(loadSidebar, ({ hearMentions }) => hearMentions(this, event));
         if (event.event === "status.updated" || event.event === "watched")
-          withPart(loadPeople, ({ hear }) => hear(event));
+          this.lists.withPart(loadPeople, ({ hear }) => hear(event));
         if (event.event === "channel.created") this.needUsers(event.entry.channel.group?.user_ids ?? []);
         if (event.event === "channel.updated") this.needUsers(event.channel.group?.user_ids ?? []);
         if (event.event === "user.created" || event.event === "user.updated")
@@ -189,10 +191,11 @@ export class LiveStore {
         this.set({ ...this.state, link: { status, retryAtMs, everOnline } });
         if (status === "online") {
           this.retryWaiting();
+          this.lists.connected(this.hub?.terms.notifiedPos);
           clearTimeout(this.catchUpTimer);
           const pauseMs = wasOnline ? this.hub?.terms.pauseMs : 0;
-          if (pauseMs) this.catchUpTimer = setTimeout(() => this.fetchPresence(), pauseMs);
-          else this.fetchPresence();
+          if (pauseMs) this.catchUpTimer = setTimeout(() => this.catchUp(false), pauseMs);
+          else this.catchUp(false);
         }
       },
       onResync: () => this.resync(),
@@ -231,6 +234,7 @@ export class LiveStore {
   readonly notifications = new NotificationFeed({
     get: this.get,
     apply: (change) => this.apply(change),
+    ask: async (request) => (await this.hub?.ask(request)) ?? null,
     prepare: (items) => {
       this.needUsers(items.filter((item) => !hasNoSender(item)).map((item) => item.sender_id));
       for (const id of new Set(items.filter((item) => item.root && endsByReading(item)).map((item) => item.channel_id)))
@@ -256,7 +260,7 @@ export class LiveStore {
   /** Loads the part of a channel around `seq`, or its newest part. Throws ApiError. */
   async openAt(channelId: string, seq: number | null): Promise<void> {
     await this.fetcher.fetch(
-      () => this.page(channelId, seq === null ? {} : { around: seq }),
+      () => this.page(channelId, pageAround(seq)),
       (state, page) => reduce.pageFetched(state, channelId, page, "replace"),
     );
   }
@@ -288,7 +292,10 @@ export class LiveStore {
 
   /** A part of a channel, once all that shows it is there: a row must not grow while somebody reads below it. */
   private async page(channelId: string, at: calls.PageAt): Promise<MessagePage> {
-    const page = await calls.messages(channelId, at, PAGE_ROWS);
+    const { firstPage: early } = this;
+    this.firstPage = undefined;
+    const isSame = early?.channelId === channelId && JSON.stringify(early.at) === JSON.stringify(at);
+    const page = await (isSame ? early.page : calls.messages(channelId, at, PAGE_ROWS));
     this.needUsers(page.items.map((message) => message.sender_id));
     for (const message of page.items) heldSites()?.noteMessage(this, message);
     if (page.items.some((message) => message.files)) await loadFiles().catch(() => undefined);
@@ -448,7 +455,8 @@ export class LiveStore {
     const entry = entryOf(this.state, channelId);
     if (!entry || this.leftUnread.has(channelId)) return;
     const { read_seq: read } = entry.member;
-    if (seq === read && readUpTo(entry) < read) withPart(loadSidebar, (part) => part.forgetUnread(this, channelId));
+    if (seq === read && readUpTo(entry) < read)
+      this.lists.withPart(loadSidebar, (part) => part.forgetUnread(this, channelId));
     if (read >= seq) return;
     this.set(reduce.readTo(this.state, channelId, seq));
     // One call per pause, with the newest mark then: a busy channel must not put it off for ever.
@@ -544,8 +552,8 @@ export class LiveStore {
 
   // ---- inside
 
-  private ask(request: Record<string, unknown>): Promise<boolean> {
-    return this.hub?.ask(request) ?? Promise.resolve(false);
+  private async ask(request: Record<string, unknown>): Promise<boolean> {
+    return (await this.hub?.ask(request)) != null;
   }
 
   /** Makes a request whose failure needs no handling: over the socket, or else over HTTP. */
@@ -555,8 +563,9 @@ export class LiveStore {
       .catch(() => undefined);
   }
 
-  private async fetchAll(): Promise<{ pos: string; history?: string }> {
-    const { list, people, followed } = await this.fetcher.fetch(fetchSnapshot, putSnapshot);
+  private async fetchAll(early?: Promise<Snapshot>): Promise<{ pos: string; history?: string }> {
+    this.firstPage = undefined;
+    const { list, people, followed } = await this.fetcher.fetch(() => early ?? fetchSnapshot(), reduce.putSnapshot);
     this.unlistedThreads = new UnlistedThreads(followed.length, list.items);
     const listed = new Set([this.me.user.id, ...people.map(({ id }) => id)]);
     this.people.refresh(Object.keys(this.state.users).filter((id) => !listed.has(id)));
@@ -587,8 +596,8 @@ export class LiveStore {
       if (this.stopped) return;
       this.checkQuotes();
       this.onExpired();
-      this.notifications.catchUp();
-      withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
+      void this.notifications.catchUp();
+      this.lists.withPart(loadLinks, ({ refresh }) => refresh(this));
     }, EXPIRY_PAUSE_MS);
   }
 
@@ -604,7 +613,7 @@ export class LiveStore {
         );
         expireLabels();
         this.onExpired();
-        this.fetchPresence();
+        this.catchUp(true);
         return pos;
       } catch (cause) {
         if (!toApiError(cause).retryable) throw cause;
@@ -622,31 +631,8 @@ export class LiveStore {
     );
   }
 
-  private hasMuted(): boolean {
-    return !isEmbedded && Object.values(this.state.channels).some(({ member }) => member.notify === "muted");
-  }
-
-  private fetchKeywords(): void {
-    if (!isEmbedded) withPart(loadMarks, ({ refreshKeywords }) => refreshKeywords(this));
-  }
-
-  private fetchPresence(): void {
-    this.notifications.catchUp();
-    this.fetchKeywords();
-    if (this.hasMuted()) withPart(loadSidebar, ({ refreshMentions }) => refreshMentions(this));
-    void refreshAssistants();
-    void refreshCalls();
-    withPart(loadPlanned, ({ refresh }) => refresh().catch(() => undefined));
-    withPart(loadModeration, ({ refresh }) => refresh().catch(() => undefined));
-    withPart(loadDrafts, ({ refresh }) => refresh(this).catch(() => undefined));
-    withPart(loadLinks, ({ refresh }) => refresh(this).catch(() => undefined));
-    // Guests get no events about people, and a node of an older version does not answer a watch.
-    if (this.state.me.role !== "guest" && this.hub?.terms.selective) return;
-    withPart(loadPeople, ({ refresh }) => refresh().catch(() => undefined));
-    calls.presence().then(
-      ({ online }) => this.set({ ...this.state, online: new Set(online) }),
-      () => undefined,
-    );
+  private catchUp(hasLostEvents: boolean): void {
+    this.lists.run({ isSelective: this.hub?.terms.selective === true, hasLostEvents });
   }
 
   private retryWaiting(): void {

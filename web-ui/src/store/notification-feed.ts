@@ -21,11 +21,15 @@ const CHANGES_SETTINGS = new Set<LiveEvent["event"]>([
 /** A snoozed reminder comes again with another time, and a message that has notified may get buttons later. */
 const keyOf = ({ id, at_ms, reason }: Notification) => `${id} ${at_ms}${reason === "press" ? " press" : ""}`;
 
+type Listed = Awaited<ReturnType<typeof calls.notifications>> | { unchanged: true };
+
 interface Store {
   get: () => LiveState;
   apply: (change: (state: LiveState) => LiveState) => void;
   /** Fetches the threads and people that these refer to. */
   prepare: (items: readonly Notification[]) => void;
+  /** Makes a request over the WebSocket. Null: it has to be made over HTTP. */
+  ask?: (request: Record<string, unknown>) => Promise<object | null>;
 }
 
 export class NotificationFeed {
@@ -33,9 +37,12 @@ export class NotificationFeed {
   private readonly announced = new Set<string>();
   /** The fetch under way, with the events that its answer may not reflect. */
   private fetching: { events: LiveEvent[]; again: boolean } | null = null;
+  private fetched = Promise.resolve();
   /** Whether the list has been fetched once. */
   loaded = false;
   private missed = false;
+  /** The last fetch has succeeded. */
+  private isCurrent = false;
   private retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly store: Store) {}
@@ -63,24 +70,29 @@ export class NotificationFeed {
     if (CHANGES_SETTINGS.has(event.event)) this.refresh();
     if (event.event !== "notification") return;
     if (!event.notification) {
-      this.catchUp();
+      void this.catchUp();
       return;
     }
     this.store.prepare([event.notification]);
     this.announce([event.notification], !event.quiet);
   }
 
-  /** Fetches the list after events may have been missed. What waited before the page was opened is not announced. */
-  catchUp(): void {
+  /**
+   * Fetches the list after events may have been missed, unless nothing was added after `notifiedPos`. What waited before the page
+   * was opened is not announced.
+   */
+  catchUp(notifiedPos?: string): Promise<void> {
     this.missed = this.loaded;
-    this.refresh();
+    this.refresh(this.isCurrent ? notifiedPos : undefined);
+    return this.fetched;
   }
 
   stop(): void {
     clearTimeout(this.retry);
   }
 
-  private refresh(): void {
+  private refresh(notifiedPos?: string): void {
+    this.isCurrent = false;
     if (this.fetching) {
       this.fetching.again = true;
       return;
@@ -89,9 +101,11 @@ export class NotificationFeed {
     this.fetching = fetching;
     this.missed = false;
     clearTimeout(this.retry);
-    calls
-      .notifications()
-      .then(({ items, quiet }) => {
+    this.fetched = this.fetch(missed, notifiedPos)
+      .then((answer) => {
+        this.isCurrent = !fetching.again;
+        if ("unchanged" in answer) return;
+        const { items, quiet } = answer;
         this.loaded = true;
         const held = new Set(this.store.get().notifications.map(keyOf));
         this.store.apply((state) => fetching.events.reduce(reduceNotifications, setNotifications(state, items)));
@@ -109,8 +123,16 @@ export class NotificationFeed {
       })
       .finally(() => {
         this.fetching = null;
-        if (fetching.again) this.refresh();
+        if (!fetching.again) return;
+        this.refresh();
+        return this.fetched;
       });
+  }
+
+  /** A page that has reconnected has no HTTP connection to that node yet. */
+  private async fetch(prefersSocket: boolean, pos: string | undefined): Promise<Listed> {
+    const answer = prefersSocket && this.store.ask ? await this.store.ask({ op: "notifications", pos }) : null;
+    return (answer as Listed | null) ?? calls.notifications();
   }
 
   /** `items` are the newest first. Of several in one conversation, only the newest is announced. */

@@ -9,6 +9,7 @@ import { updateQuotes, withMessage } from "./copies";
 import { reduceMarks } from "./marks";
 import { notificationsRead } from "./notifications";
 import { reducePolls } from "./polls";
+import { FIRST_PEOPLE, type Snapshot } from "./snapshot";
 import { entryOf, isWrittenBy, type LiveState, type OutboxItem, type Thread } from "./state";
 import { addCreated, applyUpdated, type Merge, mergePage, type Timeline } from "./timeline";
 
@@ -16,8 +17,6 @@ type Marked = NonNullable<ChannelEntry["unread_from"]> & { channel_id: string };
 
 /** How long a sign of typing is shown after the last event. */
 export const TYPING_SHOWN_MS = 6_000;
-/** People whom a page holds without showing them. Beyond that it ignores new accounts, of which an import creates thousands. */
-export const FIRST_PEOPLE = 200;
 
 export function reduceEvent(held: LiveState, event: LiveEvent, nowMs: number): LiveState {
   const state = event.event === "message.updated" ? deletionSeen(held, event.message) : held;
@@ -418,4 +417,9 @@ function skipUnread(state: LiveState, { channel_id: id, seq }: Message, list: "d
 /** What is deleted stays so: an older answer may not know it yet. */
 function joinSeqs(held: readonly number[] = [], more: readonly number[] = []): number[] {
   return [...new Set([...held, ...more])].sort((a, b) => a - b);
+}
+
+export function putSnapshot(state: LiveState, snapshot: Snapshot): LiveState {
+  const next = setFollowed(setChannels(putUsers(state, snapshot.people), snapshot.list.items), snapshot.followed);
+  return snapshot.arranged ? setSidebar(next, ...snapshot.arranged, snapshot.closed) : next;
 }
