@@ -114,12 +114,15 @@ pub struct Company {
     pub small: Day,
     /// With all.
     pub large: Day,
+    /// With all, on the servers of `--baseline`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub baseline: Option<Day>,
     /// The ratios of the large to the small, and the targets of the large.
     pub outcomes: Vec<Outcome>,
 }
 
 impl Company {
-    pub(crate) fn new(small: Day, large: Day) -> Self {
+    pub(crate) fn new(small: Day, large: Day, baseline: Option<Day>) -> Self {
         let mut rows = Vec::new();
         for (small, large) in small.costs.iter().zip(&large.costs) {
             let [_, cpu, bytes] = large.period.names();
@@ -132,8 +135,15 @@ impl Company {
             ("memory at work, GB", large.cost(Period::Work).map(|cost| cost.rss_mb / 1e3), 2.0),
             ("memory per further online person, KB", large.online_bytes.map(|bytes| bytes / 1e3), 25.0),
         ]);
+        if let Some(old) = &baseline {
+            let against = |figure: fn(&Day) -> Option<f64>| ratio(figure(&large), figure(old));
+            rows.extend([
+                ("failover: time until all are back / baseline", against(|day| Some(day.back_seconds)), 0.65),
+                ("failover: CPU per person / baseline", against(|day| Some(day.cost(Period::Failover)?.cpu_ms)), 0.6),
+            ]);
+        }
         let outcome = |(name, value, bound)| Outcome::new(name, value, Some(Bound::AtMost(bound)));
-        Self { small, large, outcomes: rows.into_iter().filter_map(outcome).collect() }
+        Self { small, large, baseline, outcomes: rows.into_iter().filter_map(outcome).collect() }
     }
 }
 
@@ -148,6 +158,11 @@ impl fmt::Display for Company {
                     "{name:<14}{people:>8}{seconds:>9.1}{cpu_ms:>10.2}{bytes:>11.0}{frames:>9.1}{rss_mb:>11.0}"
                 )?;
             }
+        }
+        if let Some(old) = &self.baseline
+            && let Some(Cost { cpu_ms, .. }) = old.cost(Period::Failover)
+        {
+            writeln!(f, "baseline: all back after {:.1} s, for {cpu_ms:.2} ms of CPU", old.back_seconds)?;
         }
         writeln!(f, "CPU, bytes and frames are per person. The memory is that of the largest node.")?;
         if self.large.people < TELLING_PEOPLE_MIN {
@@ -171,13 +186,14 @@ mod tests {
             let cost = Cost { period: Period::Start, seconds: 1.0, cpu_ms, bytes, frames: 0.0, rss_mb: 50.0 };
             Day { costs: vec![cost], back_seconds: 4.0, ..Day::default() }
         };
-        let outcomes =
-            Company::new(day(2.0, 1_000.0), Day::median(&[day(9.0, 6_000.0), day(3.0, 7_000.0), day(1.0, 900.0)]))
-                .outcomes;
+        let large = Day::median(&[day(9.0, 6_000.0), day(3.0, 7_000.0), day(1.0, 900.0)]);
+        let baseline = Day { back_seconds: 8.0, ..Day::default() };
+        let outcomes = Company::new(day(2.0, 1_000.0), large, Some(baseline)).outcomes;
         let expected = [
             ("start: CPU per person", 1.5, Some(true)),
             ("start: bytes per person", 6.0, Some(false)),
             ("all back after the failover, s", 4.0, Some(true)),
+            ("failover: time until all are back / baseline", 0.5, Some(true)),
         ];
         assert_eq!(outcomes.iter().map(|one| (one.name, one.value, one.met)).collect::<Vec<_>>(), expected);
     }

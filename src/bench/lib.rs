@@ -507,8 +507,8 @@ impl BenchOptions {
             return wrong("--cluster must be 3 or 5");
         }
         if let Some(baseline) = &self.baseline {
-            if !matches!(self.scenario, Scenario::Send | Scenario::Sites | Scenario::Years) {
-                return wrong("--baseline is for the scenario send, and for sites and years");
+            if !matches!(self.scenario, Scenario::Send | Scenario::Company | Scenario::Sites | Scenario::Years) {
+                return wrong("--baseline is for the scenario send, and for company, sites and years");
             }
             if !baseline.is_file() {
                 return wrong(&format!("--baseline {}: no such file", baseline.display()));
@@ -517,7 +517,8 @@ impl BenchOptions {
         if self.cluster.is_some() && !matches!(self.scenario, Scenario::Send | Scenario::Failover | Scenario::Company) {
             return wrong("--cluster is for the scenarios company, send and failover");
         }
-        if self.url.is_some() || self.pair || !self.witness || self.phones.is_some() {
+        let takes_pair = self.scenario == Scenario::Company && self.cluster.is_none();
+        if self.url.is_some() || !takes_pair && (self.pair || !self.witness) || self.phones.is_some() {
             return wrong("--cluster and --baseline cannot be combined with --url, --pair, --witness or --phones");
         }
         match self.fault {

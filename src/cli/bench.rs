@@ -189,7 +189,7 @@ pub struct BenchArgs {
     /// Measure these brokers against the direct link, and the cost of the change feed (sites; Debian packages redis-server, nats-server)
     #[arg(long, value_delimiter = ',', value_parser = ["redis", "nats"])]
     pub carrier: Vec<String>,
-    /// Compare a single server and a pair with those of an older holdfast binary (send; sites: a single server; years: a restore)
+    /// Compare a single server and a pair with those of an older holdfast binary (send; company: a failover; sites: a single server; years: a restore)
     #[arg(long, value_name = "PROGRAM")]
     pub baseline: Option<PathBuf>,
     /// Keep the aged data directories in this folder, and use those that are already there (years)

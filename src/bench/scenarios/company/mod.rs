@@ -66,7 +66,14 @@ pub(super) async fn run(options: &BenchOptions) -> Result<BenchReport, BenchErro
     let (small, earlier) = Box::pin(play(options, people as usize / 10)).await?;
     let (large, mut report) = Box::pin(play(options, people as usize)).await?;
     report.add_part(&format!("{} people", small.people), earlier);
-    report.company = Some(Company::new(small, large));
+    let mut baseline = None;
+    if options.baseline.is_some() {
+        let older = BenchOptions { program: options.baseline.clone(), ..options.clone() };
+        let (day, part) = Box::pin(play(&older, people as usize)).await?;
+        report.add_part("baseline", part);
+        baseline = Some(day);
+    }
+    report.company = Some(Company::new(small, large, baseline));
     Ok(report)
 }
 
@@ -109,7 +116,8 @@ async fn with_stage<T>(
         Started::Pair(pair) => (pair.whole(&mut run.progress).await?, 1),
         _ => (0, 1),
     };
-    let office = Office::new(run.target.nodes.clone(), general);
+    let is_baseline = run.options.baseline.is_some() && run.options.program == run.options.baseline;
+    let office = Office::new(run.target.nodes.clone(), general, is_baseline);
     let page = |(at, employee)| Page::new(&office, employee, first + at % nodes, source(at));
     let pages = employees.iter().cloned().enumerate().map(page).collect();
     let day = Day { people: employees.len() as u64, ..Day::default() };

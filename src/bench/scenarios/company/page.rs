@@ -26,8 +26,17 @@ use crate::stats::{Latency, Stats, add};
 
 /// What a page fetches when it is opened, and when it could not resume.
 pub(crate) const START: &str = include_str!("start.txt");
-/// What it fetches after it has resumed.
-const RESUME: [&str; 4] = ["/notifications", "/planned", "/moderation", "/drafts"];
+/// The line of [`START`] that is requested for each visible row of the sidebar that has a message.
+const LAST_MESSAGE: &str = "/channels/{row}/messages?limit=1";
+const VISIBLE_ROWS: usize = 10;
+/// What a page fetches after it has resumed at the same node, whose settings a restart may have changed.
+const RESUME: [&str; 2] = ["/ai", "/calls"];
+/// What the page of release 0.3.0 fetches after every resume.
+const BASELINE_RESUME: [&str; 6] = ["/notifications", "/ai", "/calls", "/planned", "/moderation", "/drafts"];
+/// The request of [`START`] that release 0.3.0 does not have.
+const NEWER_THAN_BASELINE: &str = "/me/keywords";
+/// The request for the notifications that a page has missed.
+const CATCH_UP: &str = "notifications";
 pub(crate) const SOCKET_QUERY: &str = "?notifications=true&selective=true";
 /// Between two pings to a single server, and to a node of several.
 const PING_SECONDS: [u64; 2] = [25, 5];
@@ -49,6 +58,8 @@ pub(super) struct Office {
     nodes: Rc<Nodes>,
     buffer: SharedBuffer,
     general: u64,
+    /// The servers are those of `--baseline`, and the pages behave like those of release 0.3.0.
+    is_baseline: bool,
     /// Bounds the pages that are opening or returning. Each keeps its place until it is done, so they finish one after the other.
     /// Thousands that wait in `follow` would take the load generator's thread with their polling.
     arrivals: Semaphore,
@@ -69,11 +80,12 @@ pub(super) struct Office {
 }
 
 impl Office {
-    pub(super) fn new(nodes: Rc<Nodes>, general: u64) -> Rc<Self> {
+    pub(super) fn new(nodes: Rc<Nodes>, general: u64, is_baseline: bool) -> Rc<Self> {
         Rc::new(Self {
             nodes,
             buffer: shared_buffer(),
             general,
+            is_baseline,
             arrivals: Semaphore::new(BENCH_OPENING_MAX),
             takeovers: Semaphore::new(BENCH_TAKEOVER_PAGES_MAX),
             lines: Semaphore::new(BENCH_OPENING_MAX),
@@ -114,6 +126,8 @@ struct Item {
 
 #[derive(Deserialize)]
 struct Channel {
+    id: String,
+    last_seq: u64,
     direct_user_ids: Vec<String>,
 }
 
@@ -138,6 +152,8 @@ pub(super) struct Page {
     /// Its WebSocket's own address: one has too few ports for a large company.
     source: IpAddr,
     pos: Cell<Option<u64>>,
+    /// What the last pong has said of its notifications.
+    notified_pos: Cell<Option<u64>>,
     /// The people whose accounts it has fetched.
     known: RefCell<HashSet<u64>>,
     /// The people in its sidebar and its open conversation.
@@ -160,6 +176,7 @@ impl Page {
             standby: Cell::default(),
             source,
             pos: Cell::default(),
+            notified_pos: Cell::default(),
             known: RefCell::default(),
             shown: RefCell::default(),
             outgoing: RefCell::default(),
@@ -273,11 +290,23 @@ impl Page {
 
     async fn load(&self) -> Result<(), BenchError> {
         self.over_http(async |http| {
-            for line in START.lines() {
+            let mut rows = Vec::<String>::new();
+            for line in START.lines().filter(|line| !(self.office.is_baseline && *line == NEWER_THAN_BASELINE)) {
+                if line == LAST_MESSAGE {
+                    for row in &rows {
+                        self.call(http, Method::GET, &line.replace("{row}", row)).await?;
+                    }
+                    continue;
+                }
                 let shown: Vec<String> = self.shown().into_iter().take(NAMESAKES_MAX).collect();
                 let path = line.replace("{channel}", &self.office.general.to_string());
                 let body = self.call(http, Method::GET, &path.replace("{shown}", &shown.join(","))).await?;
-                self.learn(line, &body);
+                let Ok(listed) = serde_json::from_slice::<Listed>(&body) else { continue };
+                self.learn(line, &listed);
+                if line == "/channels" {
+                    let channels = listed.items.into_iter().filter_map(|item| item.channel);
+                    rows = channels.filter(|row| row.last_seq > 0).map(|row| row.id).take(VISIBLE_ROWS).collect();
+                }
             }
             let unknown = self
                 .shown
@@ -295,8 +324,7 @@ impl Page {
     }
 
     /// Notes the position and the people in a response of the start.
-    fn learn(&self, path: &str, body: &[u8]) {
-        let Ok(listed) = serde_json::from_slice::<Listed>(body) else { return };
+    fn learn(&self, path: &str, listed: &Listed) {
         let number = |id: &String| id.parse::<u64>().ok();
         if path == "/channels" {
             self.pos.set(listed.pos.as_ref().and_then(number));
@@ -385,6 +413,7 @@ impl Page {
     /// Finds a node that serves, and catches up.
     async fn come_back(self: &Rc<Self>) -> Result<Socket, BenchError> {
         drop(self.office.address.read().await);
+        let (lost, notified_pos) = (self.node.get(), self.notified_pos.take().min(self.pos.get()));
         let taken_over = self.await_takeover().await;
         let _place = self.office.arrivals.acquire().await;
         let Found { socket, answer, .. } = match taken_over {
@@ -395,13 +424,7 @@ impl Page {
             let (page, pause) = (self.clone(), Duration::from_millis(answer["pause_ms"].as_u64().unwrap_or(0)));
             self.office.spawn(async move {
                 tokio::time::sleep(pause).await;
-                page.over_http(async |http| {
-                    for path in RESUME {
-                        page.call(http, Method::GET, path).await?;
-                    }
-                    Ok(())
-                })
-                .await
+                page.catch_up(lost, notified_pos).await
             });
         } else {
             add(&self.office.stats.refetches, 1);
@@ -409,6 +432,25 @@ impl Page {
         }
         add(&self.office.stats.reconnects, 1);
         Ok(socket)
+    }
+
+    /// Fetches what a resume does not replay. `lost` is the node of the previous connection.
+    async fn catch_up(&self, lost: NodeIndex, notified_pos: Option<u64>) -> Result<(), BenchError> {
+        let paths: &[&str] = if self.office.is_baseline { &BASELINE_RESUME } else { &RESUME };
+        if !self.office.is_baseline {
+            add(&self.office.busy, 1);
+            self.ask(json!({"op": CATCH_UP, "pos": notified_pos.unwrap_or(0).to_string()}));
+            if self.node.get() != lost {
+                return Ok(());
+            }
+        }
+        self.over_http(async |http| {
+            for path in paths {
+                self.call(http, Method::GET, path).await?;
+            }
+            Ok(())
+        })
+        .await
     }
 
     fn hear(self: &Rc<Self>, payload: &[u8]) -> Result<(), BenchError> {
@@ -423,9 +465,14 @@ impl Page {
         if let Some(pos) = as_number(&frame.pos) {
             self.pos.set(self.pos.get().max(Some(pos)));
         }
-        if frame.id.as_deref() != Some("ping") {
+        if frame.id.as_deref() == Some("ping") {
+            self.notified_pos.set(as_number(&frame.ok["notified_pos"]));
+        } else {
             add(&self.office.frames, 1);
             add(&self.office.bytes, payload.len() as u64);
+        }
+        if frame.id.as_deref() == Some(CATCH_UP) {
+            self.office.busy.set(self.office.busy.get() - 1);
         }
         if let Some((due, request)) = frame.id.and_then(|id| self.sends.borrow_mut().remove(&id)) {
             let (stats, channel) = (&self.office.stats, request["channel_id"].as_str().unwrap_or_default());

@@ -69,8 +69,8 @@ impl Aged<'_> {
     async fn get(&self, http: &mut Http, person: usize, path: &str) -> Result<bytes::Bytes, BenchError> {
         let (people, team) = (&self.history.people, &self.history.conversations[person]);
         let shown: Vec<&str> = team.members.iter().map(|member| people[*member].id.as_str()).collect();
-        let path =
-            format!("/api/v1{path}").replace("{channel}", &team.id.to_string()).replace("{shown}", &shown.join(","));
+        let path = format!("/api/v1{path}").replace("{row}", "{channel}").replace("{channel}", &team.id.to_string());
+        let path = path.replace("{shown}", &shown.join(","));
         http.call_bytes(&Call::get(&path, &people[person].token), &[], bytes::Bytes::new()).await
     }
 }
