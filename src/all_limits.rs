@@ -39,6 +39,8 @@ pub(crate) const HTTP2_STREAM_WINDOW_BYTES: u32 = 512 << 10;
 pub(crate) const HTTP2_WINDOW_BYTES: u32 = 4 << 20;
 /// What is buffered of each response, and what the kernel holds unsent. A message waits behind no more of a download than this.
 pub(crate) const HTTP2_SEND_BYTES_MAX: usize = 64 << 10;
+/// How long the unread rest of a request's body is discarded, so that its client reads the refusal first.
+pub(crate) const HTTP2_DISCARD_MS: u64 = 2_000;
 /// How long an HTTP/2 connection stays open without a request.
 pub(crate) const HTTP2_IDLE_SECONDS: u64 = 60;
 /// How long it stays open after its last response, once the client has been told to close it.

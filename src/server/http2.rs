@@ -1,10 +1,11 @@
 //! HTTP/2 for clients that choose it in the TLS handshake. Routes see the same requests as over HTTP/1.1.
 
 use std::convert::Infallible;
+use std::future::poll_fn;
 use std::io;
 use std::pin::{Pin, pin};
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
@@ -12,7 +13,7 @@ use axum::extract::Request;
 use axum::http::{HeaderValue, Uri, header};
 use axum::response::Response;
 use holdfast_services::realtime::takeover::{Stream, Takeover};
-use hyper::body::{Frame, Incoming, SizeHint};
+use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use hyper::server::conn::http2;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::io::{AsyncReadExt as _, DuplexStream};
@@ -23,14 +24,46 @@ use tokio_util::sync::CancellationToken;
 use crate::limits;
 
 /// Gives the request its `Host`, and a target without one.
-fn as_http1(mut request: Request<Incoming>) -> Request<Incoming> {
+fn as_http1(mut request: Request<Incoming>) -> Request {
     if let Some(host) = request.uri().authority().and_then(|host| HeaderValue::from_str(host.as_str()).ok()) {
         request.headers_mut().insert(header::HOST, host);
     }
     if let Some(target) = request.uri().path_and_query().cloned() {
         *request.uri_mut() = Uri::from(target);
     }
-    request
+    request.map(|body| Body::new(RequestBody(Some(body))))
+}
+
+/// A body whose rest is discarded for a moment if the route has not read it. Otherwise the stream is reset right after the response,
+/// and curl reports that instead of the refusal.
+struct RequestBody(Option<Incoming>);
+
+impl hyper::body::Body for RequestBody {
+    type Data = Bytes;
+    type Error = hyper::Error;
+
+    fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<hyper::Result<Frame<Bytes>>>> {
+        self.0.as_mut().map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(cx))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.0.as_ref().is_none_or(Incoming::is_end_stream)
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.0.as_ref().map(Incoming::size_hint).unwrap_or_default()
+    }
+}
+
+impl Drop for RequestBody {
+    fn drop(&mut self) {
+        let unread = self.0.take().filter(|body| !body.is_end_stream());
+        let Some((mut body, runtime)) = unread.zip(tokio::runtime::Handle::try_current().ok()) else { return };
+        runtime.spawn(async move {
+            let discard = async { while let Some(Ok(_)) = poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await {} };
+            drop(timeout(Duration::from_millis(limits::HTTP2_DISCARD_MS), discard).await);
+        });
+    }
 }
 
 /// A route that would take its connection over writes into the body instead.
@@ -72,8 +105,10 @@ impl Drop for OpenRequest {
     }
 }
 
+/// Gives a body out in pieces: hyper takes a piece of any size at once, and would end the request while most is still unsent.
 struct ResponseBody {
     body: Body,
+    rest: Bytes,
     _open: OpenRequest,
 }
 
@@ -82,15 +117,23 @@ impl hyper::body::Body for ResponseBody {
     type Error = axum::Error;
 
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
-        Pin::new(&mut self.body).poll_frame(cx)
+        if self.rest.is_empty() {
+            match ready!(Pin::new(&mut self.body).poll_frame(cx)?).map(Frame::into_data) {
+                Some(Ok(data)) => self.rest = data,
+                other => return Poll::Ready(other.and_then(Result::err).map(Ok)),
+            }
+        }
+        let bytes = self.rest.len().min(limits::HTTP2_SEND_BYTES_MAX);
+        Poll::Ready(Some(Ok(Frame::data(self.rest.split_to(bytes)))))
     }
 
     fn is_end_stream(&self) -> bool {
-        self.body.is_end_stream()
+        self.rest.is_empty() && self.body.is_end_stream()
     }
 
     fn size_hint(&self) -> SizeHint {
-        self.body.size_hint()
+        let exact = self.body.size_hint().exact();
+        exact.map(|bytes| SizeHint::with_exact(bytes + self.rest.len() as u64)).unwrap_or_default()
     }
 }
 
@@ -106,7 +149,7 @@ async fn until_idle(mut count: watch::Receiver<usize>) {
 /// Serves a connection until the client closes it, it is idle, or `shutdown`. `connections` has the server's free places.
 pub(super) async fn serve<Answer: Future<Output = Result<Response, Infallible>> + Send + 'static>(
     stream: impl Stream + 'static,
-    answer: impl Fn(Request<Incoming>) -> Answer,
+    answer: impl Fn(Request) -> Answer,
     connections: Arc<Semaphore>,
     shutdown: CancellationToken,
 ) {
@@ -117,7 +160,11 @@ pub(super) async fn serve<Answer: Future<Output = Result<Response, Infallible>> 
         let response = answer(as_http1(request));
         async move {
             let open = admitted.await;
-            Ok::<_, Infallible>(without_takeover(response.await?).map(|body| ResponseBody { body, _open: open }))
+            Ok::<_, Infallible>(without_takeover(response.await?).map(|body| ResponseBody {
+                body,
+                rest: Bytes::new(),
+                _open: open,
+            }))
         }
     });
     let mut connection = pin!(

@@ -26,8 +26,9 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream, UnixListener};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::server::Acceptor;
 use tokio_rustls::server::TlsStream;
+use tokio_rustls::{LazyConfigAcceptor, TlsAcceptor};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
@@ -64,6 +65,8 @@ pub(super) struct Listener {
     /// It serves a client of another node; with whether that came through a trusted proxy there.
     tunnelled: Option<bool>,
     tls: Option<TlsAcceptor>,
+    /// For the clients whose first choice is HTTP/2.
+    tls_with_http2: Option<TlsAcceptor>,
     media: Option<holdfast_calls::MediaPort>,
     shutdown: CancellationToken,
     trusted_proxies: TrustedProxies,
@@ -84,6 +87,7 @@ impl Listener {
             local: false,
             tunnelled: None,
             tls: None,
+            tls_with_http2: None,
             media: None,
             shutdown,
             trusted_proxies: admission.trusted_proxies.clone(),
@@ -97,8 +101,13 @@ impl Listener {
     /// The same, with the server's TLS and the media connections of calls.
     #[must_use]
     pub(super) fn for_clients(self, app: &holdfast_admin::AdminState, admission: &Admission) -> Self {
-        let acceptor = if admission.offers_http2 { ServerTls::acceptor_with_http2 } else { ServerTls::acceptor };
-        Self { tls: app.tls.as_ref().map(acceptor), media: Some(app.calls.port.clone()), ..self }
+        let tls_with_http2 = app.tls.as_ref().filter(|_| admission.offers_http2).map(ServerTls::acceptor_with_http2);
+        Self {
+            tls: app.tls.as_ref().map(ServerTls::acceptor),
+            tls_with_http2,
+            media: Some(app.calls.port.clone()),
+            ..self
+        }
     }
 
     /// The connections that are open.
@@ -212,12 +221,18 @@ impl Listener {
         if let Ok(true) = tokio::time::timeout(patience, speaks_http(&stream)).await {
             return Some(Accepted::Plain(stream));
         }
-        let handshake = tls.accept_with(stream, ServerTls::bound_buffers);
+        let handshake = async {
+            let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            // Node.js names HTTP/1.1 first. Over HTTP/2 its `fetch` keeps using a connection that has gone silent.
+            let wants_http2 = begun.client_hello().alpn().and_then(|mut protocols| protocols.next()) == Some(b"h2");
+            let tls = self.tls_with_http2.as_ref().filter(|_| wants_http2).unwrap_or(tls);
+            begun.into_stream_with(Arc::clone(tls.config()), ServerTls::bound_buffers).await
+        };
         Some(Accepted::Tls(Box::new(tokio::time::timeout(patience, handshake).await.ok()?.ok()?)))
     }
 
     /// Answers the requests of the peer at `address`.
-    fn answerer(&self, address: IpAddr) -> impl Fn(Request<Incoming>) -> Oneshot<Router, Request> + use<> {
+    fn answerer(&self, address: IpAddr) -> impl Fn(Request) -> Oneshot<Router, Request> + use<> {
         let router = self.router.clone();
         let (local, tunnelled) = (self.local, self.tunnelled);
         let peer = address.to_canonical();
@@ -235,7 +250,7 @@ impl Listener {
             if local {
                 request.extensions_mut().insert(AtMachine);
             }
-            router.clone().oneshot(request.map(axum::body::Body::new))
+            router.clone().oneshot(request)
         }
     }
 
@@ -245,8 +260,8 @@ impl Listener {
     {
         let answer = self.answerer(address);
         let (take_over, mut taken_over) = tokio::sync::mpsc::channel(1);
-        let service = hyper::service::service_fn(move |request| {
-            let (answer, take_over) = (answer(request), take_over.clone());
+        let service = hyper::service::service_fn(move |request: Request<Incoming>| {
+            let (answer, take_over) = (answer(request.map(axum::body::Body::new)), take_over.clone());
             async move {
                 let Ok(answer) = answer.await;
                 if Takeover::is_in(&answer) {

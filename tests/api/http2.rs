@@ -16,7 +16,9 @@ use tokio_rustls::client::TlsStream;
 
 use crate::support::{Options, Server, within};
 
-async fn handshake(server: &Server) -> TlsStream<TcpStream> {
+const BROWSER: [&str; 2] = ["h2", "http/1.1"];
+
+async fn handshake(server: &Server, protocols: [&str; 2]) -> TlsStream<TcpStream> {
     let mut roots = rustls::RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(server.data().join("tls/ca.pem")).unwrap()).unwrap();
     let mut config = rustls::ClientConfig::builder_with_provider(holdfast_base::tls::provider().into())
@@ -24,7 +26,7 @@ async fn handshake(server: &Server) -> TlsStream<TcpStream> {
         .unwrap()
         .with_root_certificates(roots)
         .with_no_client_auth();
-    config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+    config.alpn_protocols = protocols.map(Vec::from).to_vec();
     let socket = TcpStream::connect(server.address()).await.unwrap();
     tokio_rustls::TlsConnector::from(Arc::new(config)).connect("127.0.0.1".try_into().unwrap(), socket).await.unwrap()
 }
@@ -34,7 +36,7 @@ struct Client(SendRequest<Full<Bytes>>, String);
 
 impl Client {
     async fn connect(server: &Server) -> Self {
-        let stream = handshake(server).await;
+        let stream = handshake(server, BROWSER).await;
         assert_eq!(stream.get_ref().1.alpn_protocol(), Some(&b"h2"[..]));
         let (sender, connection) = http2::handshake(TokioExecutor::new(), TokioIo::new(stream)).await.unwrap();
         tokio::spawn(connection);
@@ -82,8 +84,44 @@ async fn a_stream_and_other_requests_share_a_connection_within_the_limits() {
 }
 
 #[tokio::test]
+async fn a_client_that_prefers_http1_gets_it_and_a_refused_upload_is_not_reset_at_once() {
+    let mut server = Server::start(Options::default()).await;
+    assert_eq!(handshake(&server, ["http/1.1", "h2"]).await.get_ref().1.alpn_protocol(), Some(&b"http/1.1"[..]));
+
+    // Curl shows no response if the stream is reset while it sends.
+    let (mut sender, connection) = h2::client::handshake(handshake(&server, BROWSER).await).await.unwrap();
+    tokio::spawn(connection);
+    let request = Request::patch(format!("{}/api/v1/files/uploads/7", server.url())).body(()).unwrap();
+    let (response, mut upload) = sender.send_request(request, false).unwrap();
+    let (head, mut refusal) = response.await.unwrap().into_parts();
+    while refusal.data().await.is_some() {}
+    assert_eq!(head.status, 401);
+    let answered = std::time::Instant::now();
+    within("the reset", std::future::poll_fn(|cx| upload.poll_reset(cx))).await.unwrap();
+    assert!(answered.elapsed().as_millis() > 200, "reset at once");
+    server.stop().await;
+}
+
+#[tokio::test]
+async fn a_stop_waits_for_a_large_response_that_is_read_slowly() {
+    let (mut server, owner) = Server::start_set_up(Options::default()).await;
+    let (mut builder, stream) = (http2::Builder::new(TokioExecutor::new()), handshake(&server, BROWSER).await);
+    let (sender, connection) =
+        builder.initial_stream_window_size(65_535).handshake(TokioIo::new(stream)).await.unwrap();
+    tokio::spawn(connection);
+    let response =
+        Client(sender, server.url()).send(owner.token(), ("GET", "/openapi.json"), String::new()).await.unwrap();
+    let read = async {
+        tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+        response.into_body().collect().await.unwrap().to_bytes()
+    };
+    let (body, _) = tokio::join!(read, server.stop());
+    assert!(body.len() > 500_000 && serde_json::from_slice::<Value>(&body).is_ok(), "{} bytes", body.len());
+}
+
+#[tokio::test]
 async fn it_can_be_turned_off() {
     let mut server = Server::start(Options::default().config("[server]\nhttp2 = false\n")).await;
-    assert_eq!(handshake(&server).await.get_ref().1.alpn_protocol(), Some(&b"http/1.1"[..]));
+    assert_eq!(handshake(&server, BROWSER).await.get_ref().1.alpn_protocol(), Some(&b"http/1.1"[..]));
     server.stop().await;
 }

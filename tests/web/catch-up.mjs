@@ -22,30 +22,40 @@ const create = async (name) =>
 const [open, other] = [await create("plan"), await create("news")];
 const page = await (await signedIn(browser, xiaoyu.token, { patienceMs: WAIT_MS })).newPage();
 
-let [requests, operations] = [[], []];
+let [requests, operations, answers] = [[], [], []];
 page.on("request", (request) => requests.push(request.url().split("/api/v1")[1]));
-page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => operations.push(JSON.parse(payload).op)));
+page.on("websocket", (socket) => {
+  socket.on("framesent", ({ payload }) => operations.push(JSON.parse(payload).op));
+  socket.on("framereceived", ({ payload }) => answers.push(JSON.parse(payload).ok));
+});
+
+/** A pong says how far the notifications have come. */
+async function untilPong() {
+  answers = [];
+  await until("a pong", () => answers.some((answer) => answer?.notified_pos));
+}
 
 after(async () => {
   await browser.close();
   await http.dispose();
 });
 
-test("a list that could not be fetched is fetched after the next failover", async () => {
-  await page.route("**/api/v1/moderation", (route) => route.fulfill({ status: 500 }), { times: 1 });
+test("a list that could not be fetched is fetched again", async () => {
+  await page.route("**/api/v1/moderation", (route) => route.fulfill({ status: 503 }), { times: 1 });
   await page.goto(`${URL_BASE}/c/${open}`);
-  await until("the start", () => LISTS.every((list) => requests.includes(list)));
-  await page.waitForLoadState("networkidle");
-  requests = [];
+  await until("the lists", () => LISTS.every((list) => requests.filter((path) => path === list).length > 1));
+});
+
+test("a page that has missed nothing is told so", async () => {
+  await untilPong();
+  answers = [];
   await wish("kill").done();
-  await until("the lists", () => LISTS.every((list) => requests.includes(list)));
+  await until("the answer", () => answers.some((answer) => answer?.unchanged));
   await wish("start").done();
 });
 
-test("otherwise the page learns what it has missed without an HTTP request for any list", async () => {
-  // The second ping follows a pong, which says how far the notifications have come.
-  operations = [];
-  await until("a pong", () => operations.filter((one) => one === "ping").length > 1);
+test("a page learns what it has missed without an HTTP request for any list", async () => {
+  await untilPong();
   await page.context().setOffline(true);
   await wish("kill").done();
   const mention = { client_id: randomUUID(), body: "@xiaoyu the plan has changed" };

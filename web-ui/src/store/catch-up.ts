@@ -1,5 +1,6 @@
 // Keeps current what a page holds beside its snapshot. A resume replays the events of most of it, so a failover costs one request.
 import * as calls from "../api/calls";
+import { toApiError } from "../api/errors";
 import { candidates, here } from "../api/nodes";
 import { hasAssistants, refreshAssistants } from "../assistants/load";
 import { loadDrafts } from "../drafts/load";
@@ -28,8 +29,8 @@ export class CatchUp {
   withPart<Part>(load: () => Promise<Part>, update: (part: Part) => unknown): void {
     load()
       .then(update)
-      .catch(() => {
-        this.isStale = true;
+      .catch((cause) => {
+        this.isStale ||= toApiError(cause).retryable;
       });
   }
 
@@ -63,6 +64,11 @@ export class CatchUp {
     else this.fetchLists();
     // Guests get no events about people, and a node of an older version does not answer a watch.
     if (this.store.get().me.role === "guest" || !isSelective) this.fetchPeople();
+  }
+
+  /** Fetches the lists again if an update has failed since the last run, unless the next run is due anyway. */
+  repair(): void {
+    if (this.isStale && this.gaps.length === 0) this.fetchLists();
   }
 
   /** Repeats what has failed during the outage. Usually that is nothing. */

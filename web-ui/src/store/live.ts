@@ -645,7 +645,9 @@ export class LiveStore {
   private tick(): void {
     const now = Date.now();
     this.set(reduce.expireTyping(this.state, now));
-    if (this.state.link.status === "online" && now - this.lastWaitingRetryMs > WAITING_RETRY_MS) this.retryWaiting();
+    if (this.state.link.status !== "online" || now - this.lastWaitingRetryMs <= WAITING_RETRY_MS) return;
+    this.retryWaiting();
+    this.lists.repair();
   }
 
   private set(next: LiveState): void {
