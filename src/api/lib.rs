@@ -226,7 +226,9 @@ impl App {
         work: impl FnOnce(&Self) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
         let (app, id) = (self.clone(), request_id::current());
-        long_read(turns::for_long_read().await, move || request_id::within(id, || work(&app))).await?
+        long_read(turns::for_long_read().await, move || request_id::within(id, || work(&app)))
+            .await
+            .map_err(ApiError::internal)?
     }
 
     /// Encodes an answer that may be large on such a thread.

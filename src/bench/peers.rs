@@ -74,7 +74,7 @@ impl Peers {
             ("sends / without the index", rates(&self.pairs, Case::NoIndex), Some(AtLeast(0.9))),
             ("all found after a burst, s", self.burst.map(|burst| burst.found_seconds), Some(AtMost(30.0))),
             ("CPU per send / NATS core", ratio(cpu(Case::Single), cpu(Case::NatsCore)), Some(AtMost(1.25))),
-            ("the same with the deferred indexing", ratio(with_index, cpu(Case::NatsCore)), Some(AtMost(2.0))),
+            ("the same with the deferred indexing", ratio(with_index, cpu(Case::NatsCore)), Some(AtMost(1.5))),
             ("searchable sends / NATS core", ratio(self.burst.map(|burst| burst.rate_per_s), nats_rate), None),
             ("one at a time / NATS core", rates(&self.lone, Case::NatsCore), Some(AtLeast(0.6))),
             ("one at a time / mosquitto", rates(&self.lone, Case::Mosquitto), None),

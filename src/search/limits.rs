@@ -100,7 +100,7 @@ pub const SEARCH_RECENT_MESSAGES: u64 = SEARCH_MERGE_MESSAGES_MAX as u64 / 2;
 pub const SEARCH_RECENT_SAMPLES: u64 = 200;
 /// Memory in which the index gathers texts before they go to the disk. Only a backlog fills it, and then saves a level of merges.
 pub const SEARCH_BUFFER_BYTES: usize = 75_000_000;
-/// Texts that are tokenised together, since each batch starts a thread.
+/// Texts that are tokenised together, since each handover wakes a thread.
 pub(crate) const SEARCH_BATCH_BYTES: usize = 512 << 10;
 /// Changed messages whose rows are read together: at most 64 MiB of text.
 pub(crate) const SEARCH_READ_CHANGES: usize = 4_096;

@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 
 use holdfast_base::workers::step_back;
 use parking_lot::Mutex;
+use rayon::{ThreadPool, ThreadPoolBuilder};
 use tantivy::index::SegmentId;
 use tantivy::indexer::IndexWriterOptions;
 use tantivy::query::{EmptyScorer, EnableScoring, Explanation, Query, Scorer, TermSetQuery, Weight};
@@ -27,6 +28,8 @@ type Later = Mutex<Vec<SegmentId>>;
 pub(super) struct Writer {
     /// Commits, merges and deletes. It gets whole segments, never documents.
     pub(super) inner: IndexWriter,
+    /// One thread of low priority, which the threads that it starts inherit. A new thread for each batch would get a full time slice.
+    behind_chat: Arc<ThreadPool>,
     fields: Fields,
     /// What the builder gets next, and the memory of that.
     batch: Vec<Operation>,
@@ -40,8 +43,12 @@ pub(super) struct Writer {
 impl Writer {
     pub(super) fn open(opened: &Opened) -> Result<Self, SearchError> {
         let options = IndexWriterOptions::builder().num_worker_threads(1).num_merge_threads(1).build();
+        let thread = ThreadPoolBuilder::new().num_threads(1).thread_name(|_| "search-index".to_owned());
+        let thread = thread.start_handler(|_| step_back(SEARCH_NICE)).build();
+        let behind_chat = Arc::new(thread.map_err(|error| SearchError::Broken(error.to_string()))?);
         Ok(Self {
-            inner: behind_chat(|| opened.index.writer_with_options(options))??,
+            inner: behind_chat.install(|| opened.index.writer_with_options(options))?,
+            behind_chat,
             fields: opened.fields,
             batch: Vec::new(),
             batch_bytes: 0,
@@ -67,10 +74,10 @@ impl Writer {
         if self.batch_bytes < SEARCH_BATCH_BYTES {
             return Ok(());
         }
-        behind_chat(|| {
+        Arc::clone(&self.behind_chat).install(|| {
             self.build();
             if self.builder.bytes() < self.buffer_bytes { Ok(()) } else { self.flush() }
-        })??;
+        })?;
         Ok(())
     }
 
@@ -100,11 +107,11 @@ impl Writer {
     /// Makes all calls so far durable, together with `payload`.
     pub(super) fn commit(&mut self, payload: &str) -> Result<(), SearchError> {
         // Tantivy starts its threads again with every commit.
-        let mut prepared = behind_chat(|| {
+        let mut prepared = Arc::clone(&self.behind_chat).install(|| {
             self.build();
             self.flush()?;
             self.inner.prepare_commit()
-        })??;
+        })?;
         prepared.set_payload(payload);
         prepared.commit()?;
         Ok(())
@@ -134,18 +141,6 @@ impl Weight for Earlier<Box<dyn Weight>> {
     fn explain(&self, reader: &SegmentReader, document: DocId) -> tantivy::Result<Explanation> {
         self.inner.explain(reader, document)
     }
-}
-
-/// Runs `work` on a thread of low priority, which the threads that it starts inherit.
-fn behind_chat<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, SearchError> {
-    let done = std::thread::scope(|scope| {
-        let thread = scope.spawn(|| {
-            step_back(SEARCH_NICE);
-            work()
-        });
-        thread.join()
-    });
-    done.map_err(|_| SearchError::Broken("the library has ended its thread".to_owned()))
 }
 
 #[cfg(test)]

@@ -46,7 +46,11 @@ pub(super) fn checks(data: &Path) -> Vec<Check> {
     let mut checks = vec![repair.check_log(&log, state.index), state.check];
     let pending = holdfast_backup::restore::later::is_pending(data).then(|| {
         let advice = "Keep that backup connected, and start the server.";
-        Check::warn("files", "some files are still only in the backup that this server was restored from", advice)
+        Check::warn(
+            "restoring_files",
+            "some files are still only in the backup that this server was restored from",
+            advice,
+        )
     });
     checks.extend(check_backups(&backups).into_iter().chain(pending).chain(failure));
     checks

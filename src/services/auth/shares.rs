@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::task::JoinError;
 
-use crate::actions::ApiError;
 use crate::limits;
 
 /// Who has a share.
@@ -138,9 +138,9 @@ impl Turn {
 pub async fn long_read<T: Send + 'static>(
     turn: Option<Turn>,
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, ApiError> {
+) -> Result<T, JoinError> {
     static PLACES: Semaphore = Semaphore::const_new(limits::LOOKS_MAX);
-    let place = PLACES.acquire().await.map_err(ApiError::internal)?;
+    let place = PLACES.acquire().await;
     // The place goes along: a client that hangs up must not let one more begin.
     let read = holdfast_base::workers::spawn_blocking(move || {
         let (_held, begun) = (place, Instant::now());
@@ -150,7 +150,7 @@ pub async fn long_read<T: Send + 'static>(
         }
         done
     });
-    read.await.map_err(ApiError::internal)
+    read.await
 }
 
 async fn pause(time: Duration) {

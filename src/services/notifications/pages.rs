@@ -106,6 +106,7 @@ pub fn list(view: &dyn View, hub: &Hub, user: UserId) -> Result<Notifications, V
 
 /// Sends notification events until the task is dropped.
 pub async fn dispatch(node: Node, hub: Hub) {
+    hub.list_notifications.get_or_init(|| |view, hub, user| Ok(serde_json::json!(list(view, hub, user)?)));
     loop {
         let changes = hub.next_changes().await;
         let (node, hub) = (node.clone(), hub.clone());

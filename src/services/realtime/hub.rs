@@ -102,6 +102,8 @@ pub struct Hub {
     /// Wakes whoever waits in [`Hub::next_changes`].
     changed: Arc<Notify>,
     replied: Arc<Notify>,
+    /// Set once notifications are dispatched.
+    pub(crate) list_notifications: Arc<OnceLock<super::inbox::List>>,
     /// Wakes [`Hub::flush_deferred`].
     flush_due: Arc<Notify>,
     /// How many messages each person may send a minute; 0: as the configuration says.
