@@ -256,12 +256,13 @@ impl Run<'_> {
             started_ms += 1_000;
         }
         let name = backup_name(started_ms, until.index);
-        let Before { snapshot, known, sender } = match before {
+        let Before { snapshot, mut known, sender } = match before {
             Some(before) => before,
             // Not before: a run that has nothing to store, every minute, reads no lists.
             None => self.prepare(added)?,
         };
-        let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras };
+        let files = self.choose_files(&mut known)?;
+        let wanted = Wanted { snapshot, last: until.index, name: &name, with_extras, files };
         let mut plan = Plan::new(self.source, (self.repository, &sender.journal), (&self.base, &known), wanted)?;
         if is_same && plan.pieces.is_empty() && plan.known_blobs.is_empty() {
             NOTHING_CHANGED.clone_into(&mut outcome.reason);
@@ -394,15 +395,23 @@ impl Run<'_> {
         let newest = newest.and_then(Result::ok).unwrap_or_default();
         let manifests = (&contents.listed[..], &self.base.chain(contents)?[..], &newest[..]);
         let mut known = Known::load(self.repository, &self.cache, manifests, self.job.keys(), added)?;
-        known.damaged = Damage::read(&self.source.scratch).unwrap_or_default().paths;
-        known.damaged.extend(self.find_damaged(&known.doubted(self.source)?)?);
-        for path in known.damaged.iter().filter(|_| self.repository.is_append_only()) {
-            known.unusable.extend(self.repository.place().size(path)?.map(|_| path.clone()));
-        }
+        known.add_damaged(self.repository, Damage::read(&self.source.scratch).unwrap_or_default().paths)?;
         let journal = Journal::open(&self.source.scratch)?;
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
         let sender = Sender { source, repository, job, journal, meter, written: Mutex::default() };
         Ok(Before { snapshot: None, known, sender })
+    }
+
+    /// Decides which files are sent, and which stored copies are reused.
+    fn choose_files(&self, known: &mut Known<'_>) -> Result<Files, BackupError> {
+        loop {
+            let files = Files::look(self.source, known)?;
+            let damaged = self.find_damaged(&known.take_doubted(&files.stored))?;
+            if damaged.is_empty() {
+                return Ok(files);
+            }
+            known.add_damaged(self.repository, damaged)?;
+        }
     }
 
     /// Reads these stored files, and returns the paths of those that are missing or not as their lists say.
@@ -424,7 +433,7 @@ impl Run<'_> {
     fn begin_full(&self, outcome: &mut Outcome) -> Result<Before<'_>, BackupError> {
         let mut before = self.prepare(None)?;
         before.known.look(self.repository)?;
-        let files = Files::look(self.source, &before.known)?.pieces;
+        let files = self.choose_files(&mut before.known)?.pieces;
         // People see how far the files are, and then how far the snapshot is.
         let are_files_sent = AtomicBool::new(false);
         let tell = |bytes| {

@@ -29,17 +29,17 @@ pub(super) struct Known<'a> {
     blobs: HashMap<BlobHash, BlobLine>,
     /// Those of the backups that an incremental one depends on.
     pub(super) in_chain: HashSet<BlobHash>,
-    /// Those of the newest backup, if this one is full. See [`Self::doubted`].
-    in_newest: HashSet<BlobHash>,
+    /// Others that may be reused unread: those of the newest backup, and those that this run has read or stored.
+    trusted: HashSet<BlobHash>,
     /// What the target has under `blobs/`, when it was asked: the lengths by path.
     there: Option<HashMap<String, u64>>,
     tag: Option<String>,
     /// A manifest or a blob list could not be read: nobody knows what it names.
     has_gaps: bool,
     /// Paths whose content on the target is known to be damaged.
-    pub(super) damaged: HashSet<String>,
+    damaged: HashSet<String>,
     /// Those of them that cannot be replaced, because the target is append-only.
-    pub(super) unusable: HashSet<String>,
+    unusable: HashSet<String>,
     /// If set, the repository has all files but these, and no blob list was read.
     added: Option<Vec<contents::Content>>,
 }
@@ -57,7 +57,7 @@ impl<'a> Known<'a> {
             parts: foldhash::HashMap::default(),
             blobs: HashMap::new(),
             in_chain: HashSet::new(),
-            in_newest: HashSet::new(),
+            trusted: HashSet::new(),
             unusable: HashSet::new(),
             there: None,
             damaged: HashSet::new(),
@@ -102,7 +102,7 @@ impl<'a> Known<'a> {
         };
         let read = read_blob_list(file, part.size, |blob| {
             self.in_chain.extend(is_in_chain.then_some(blob.hash));
-            self.in_newest.extend((is_in_newest && !is_in_chain).then_some(blob.hash));
+            self.trusted.extend((is_in_newest && !is_in_chain).then_some(blob.hash));
             self.blobs.insert(blob.hash, blob.line);
         });
         read.map(drop).map_err(|what| BackupError::Part { path: part.path.clone(), what })
@@ -114,20 +114,34 @@ impl<'a> Known<'a> {
         Ok(())
     }
 
-    /// The stored copies of the node's files that only older backups name, with their paths. The newest backup may have left one out
-    /// because it is damaged, so each is read before it is reused.
-    pub(super) fn doubted(&self, source: &Source) -> Result<Vec<(String, BlobLine)>, BackupError> {
+    /// Those of `reused` that only older backups name, with their paths, which are trusted from now on. The newest backup may have
+    /// left one out because it is damaged, so the caller must read each.
+    pub(super) fn take_doubted(&mut self, reused: &[BlobLine]) -> Vec<(String, BlobLine)> {
         let mut doubted = Vec::new();
-        for (hash, line) in &self.blobs {
-            if self.in_chain.contains(hash) || self.in_newest.contains(hash) {
-                continue;
-            }
-            let is_referenced = || contents::referenced(&source.projection, &hash.0).map_err(super::unreadable);
-            if source.blobs.has(hash, line.bytes) || source.blobs.is_partial() && is_referenced()?.is_some() {
-                doubted.push((self.blob_path(hash), line.clone()));
+        for line in reused {
+            if let Ok(hash) = line.blob.parse()
+                && self.blobs.contains_key(&hash)
+                && self.trusted.insert(hash)
+            {
+                doubted.push((self.blob_path(&hash), line.clone()));
             }
         }
-        Ok(doubted)
+        doubted
+    }
+
+    /// Notes stored parts and files that must not be reused.
+    pub(super) fn add_damaged(
+        &mut self,
+        repository: &Repository,
+        paths: impl IntoIterator<Item = String>,
+    ) -> Result<(), BackupError> {
+        for path in paths {
+            if repository.is_append_only() && repository.place().size(&path)?.is_some() {
+                self.unusable.insert(path.clone());
+            }
+            self.damaged.insert(path);
+        }
+        Ok(())
     }
 
     /// Notes a file that was stored since.
@@ -136,6 +150,7 @@ impl<'a> Known<'a> {
         let path = self.blob_path(&hash);
         self.damaged.remove(&path);
         self.there.get_or_insert_default().insert(path, line.size);
+        self.trusted.insert(hash);
         self.blobs.insert(hash, line);
     }
 
@@ -274,6 +289,7 @@ pub(super) struct Wanted<'a> {
     pub(super) name: &'a str,
     /// The node's own files, also in an incremental one.
     pub(super) with_extras: bool,
+    pub(super) files: Files,
 }
 
 /// All that a run stores.
@@ -292,7 +308,7 @@ impl Plan {
         source: &Source,
         (repository, journal): (&Repository, &Journal),
         (base, known): (&Base, &Known<'_>),
-        Wanted { snapshot, last, name, with_extras }: Wanted<'_>,
+        Wanted { snapshot, last, name, with_extras, files }: Wanted<'_>,
     ) -> Result<Self, BackupError> {
         let mut plan =
             Self { pieces: Vec::new(), kept_parts: Vec::new(), known_blobs: Vec::new(), log_first: 0, snapshot: None };
@@ -309,7 +325,6 @@ impl Plan {
             plan.add_extras(source, &names)?;
         }
         plan.add_log(source, &names, last)?;
-        let files = Files::look(source, known)?;
         plan.pieces.extend(files.pieces);
         plan.known_blobs = files.stored;
         Ok(plan)

@@ -334,3 +334,35 @@ fn a_file_that_comes_while_the_snapshot_is_written_is_in_the_backup() {
     assert_eq!(outcome.sent, manifest.parts.len() as u64 - 1 + 2, "parts without the blob list, and the files");
     assert_eq!(verify(&rig.repository).findings, []);
 }
+
+#[test]
+fn a_file_that_returns_during_a_backup_does_not_reuse_a_damaged_copy() {
+    for is_append_only in [false, true] {
+        let mut rig = Rig::new();
+        rig.repository = {
+            let _entered = rig.runtime.enter();
+            Repository::new(Target::directory(&rig.place()).unwrap(), is_append_only)
+        };
+        rig.traffic(5);
+        let hash = rig.blob(b"content");
+        let first = rig.back_up(BackupKind::Full, &[]).unwrap().made.unwrap().manifest;
+        let copy = rig.place().join(first.blob_path(&hash));
+        std::fs::write(&copy, b"damaged").unwrap();
+        rig.source.blobs.remove(&hash).unwrap();
+        rig.traffic(5);
+        assert_eq!(rig.back_up(BackupKind::Full, &[]).unwrap().made.unwrap().manifest.blobs, 0);
+
+        rig.traffic(5);
+        let (blobs, cancel) = (rig.source.blobs.clone(), CancellationToken::new());
+        let put = |progress: &crate::Progress| {
+            if progress.phase == crate::Phase::Snapshot {
+                blobs.put(&b"content"[..], 100).unwrap();
+            }
+        };
+        let job = Job { kind: BackupKind::Full, recipients: Vec::new() };
+        let watch = Watch { progress: &put, cancel: &cancel, pace: None };
+        let listed = job::run(&rig.source, &rig.repository, &job, watch).unwrap().made.unwrap().manifest.blobs;
+        let expected: (u64, &[u8]) = if is_append_only { (0, b"damaged") } else { (1, b"content") };
+        assert_eq!((listed, &std::fs::read(&copy).unwrap()[..]), expected);
+    }
+}
