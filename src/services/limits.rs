@@ -156,8 +156,9 @@ pub const RESUME_COUNTS_MS: u64 = 10_000;
 pub const COUNTS_SECONDS: u64 = 2;
 /// People that one session can watch.
 pub const WATCHED_PEOPLE_MAX: usize = 500;
-/// Milliseconds between the fetches of two pages that have resumed: each costs up to 1.5 ms, and most far less.
-pub const RESUME_PAUSE_MS_EACH: u64 = 2;
+/// Milliseconds between the fetches of two pages that have resumed. Pages that return more slowly than this form no crowd, so it is
+/// well above the cost of a resume and its fetches.
+pub const RESUME_PAUSE_MS_EACH: u64 = 5;
 /// The longest that a page waits with them, in milliseconds.
 pub const RESUME_PAUSE_MS_MAX: u64 = 120_000;
 /// Waiting pages from which a resume counts as part of a crowd.

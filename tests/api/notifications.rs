@@ -38,9 +38,12 @@ async fn a_page_gets_the_same_list_over_its_websocket() {
     let pos = page.ask(json!({"op": "ping"})).await["notified_pos"].take();
     let since = json!({"op": "notifications", "pos": pos});
     owner.say(&owner.channel("private", &[]).await, "not for her").await;
+    page.ask(json!({"op": "read", "channel_id": channel, "seq": 1})).await;
+    page.event("read").await;
     assert_eq!(page.ask(since.clone()).await, json!({"unchanged": true}));
     owner.say(&owner.thread(&channel, 1).await, &format!("@{} in a thread", anna.username)).await;
     next(&mut page).await;
+    owner.api.put(&format!("/channels/{channel}/pins/1"), json!({})).await.expect(204);
     assert_eq!(page.ask(since).await["items"][0]["reason"], "mention");
     assert!(page.ask(json!({"op": "notifications", "pos": "999999"})).await["items"].is_array(), "of another history");
     program.refused(json!({"op": "notifications"}), "invalid_body").await;

@@ -27,9 +27,9 @@ mod tests {
     fn a_crowd_is_spread_evenly_and_a_lone_page_does_not_wait() {
         let (mut turns, now) = (FetchTurns::default(), Instant::now());
         let pauses: Vec<u64> = (0..100_000).map(|_| turns.take(now)).collect();
-        assert_eq!(pauses[..3], [0, 2, 4]);
+        assert_eq!(pauses[..3], [0, 5, 10]);
         let in_second = |second| pauses.iter().filter(|pause| **pause / 1_000 == second).count();
-        assert_eq!([0, 1, 10, 11, 119, 120].map(in_second), [400, 0, 600, 1_000, 500, 0]);
+        assert_eq!([0, 1, 10, 11, 119, 120].map(in_second), [1_000, 0, 0, 1_000, 800, 0]);
         assert_eq!(turns.take(now + Duration::from_millis(RESUME_PAUSE_MS_MAX)), 0);
     }
 }

@@ -324,10 +324,10 @@ impl Hub {
         wakes.into_iter().for_each(Waker::wake);
     }
 
-    /// The position up to which every notification is in its session's queue.
-    pub(super) fn notified_pos(&self) -> u64 {
+    /// [`Hub::pos`], and the position up to which every notification is in its session's queue.
+    pub(super) fn positions(&self) -> (u64, u64) {
         let state = self.state.lock();
-        state.dispatched.pos(&state.changes, state.pos)
+        (state.pos, state.dispatched.pos(&state.changes, state.pos))
     }
 
     /// Whether an event after `pos` may have notified a session's user.
@@ -335,7 +335,7 @@ impl Hub {
         let state = self.state.lock();
         let channels = session.channels.lock();
         let audiences = channels.iter().copied().map(Audience::Channel).chain([Audience::User(session.user)]);
-        pos > state.pos || state.ring.may_have_after(pos, audiences)
+        pos > state.pos || state.ring.may_notify_after(pos, audiences)
     }
 
     /// Waits for changes that may notify somebody. The caller has finished the previous ones.

@@ -13,6 +13,7 @@ use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;
 use holdfast_store::node::Published;
 
+use super::changes::Change;
 use super::events::{PassingEvent, encode, encode_event, texts};
 use super::replay::{Interest, Lane, ReplayIndex, classify};
 use crate::limits;
@@ -53,6 +54,8 @@ pub(super) struct Kept {
     content: Content,
     /// The message whose text it has, if any.
     subject: Option<Subject>,
+    /// The position of the newest event of its audience and lane, up to this one, that may notify somebody; 0: none.
+    notifying_pos: u64,
 }
 
 /// The message of an event, and the one that it quotes.
@@ -130,12 +133,13 @@ impl Kept {
     /// An event for its own audience.
     pub(super) fn event(&Published { pos, at_ms, ref event }: &Published, content: Content) -> Self {
         let (lane, interest) = classify(event);
-        Self { pos, at_ms, audience: event.audience(), lane, interest, content, subject: Subject::of(event) }
+        let (subject, notifying_pos) = (Subject::of(event), Change::of(event).map_or(0, |_| pos));
+        Self { pos, at_ms, audience: event.audience(), lane, interest, content, subject, notifying_pos }
     }
 
     /// Something without a message's text, for all sessions of any audience.
     pub(super) const fn addressed(pos: u64, at_ms: u64, audience: Audience, content: Content) -> Self {
-        Self { pos, at_ms, audience, lane: Lane::All, interest: None, content, subject: None }
+        Self { pos, at_ms, audience, lane: Lane::All, interest: None, content, subject: None, notifying_pos: 0 }
     }
 
     fn bytes(&self) -> usize {
@@ -194,10 +198,13 @@ impl Ring {
         }
     }
 
-    pub(super) fn push(&mut self, kept: Kept) {
+    pub(super) fn push(&mut self, mut kept: Kept) {
         self.bytes += kept.bytes();
         let number = self.first + self.kept.len();
         let previous = self.newest.insert((kept.audience, kept.lane), number);
+        if kept.notifying_pos == 0 {
+            kept.notifying_pos = self.notifying_pos(previous);
+        }
         if let Some(interest) = &kept.interest {
             self.selected.insert(number, kept.audience, interest);
         }
@@ -227,9 +234,16 @@ impl Ring {
         })
     }
 
-    /// Whether these audiences may have an event after `pos`, other than reactions, confirmations, votes and other members' changes.
-    pub(super) fn may_have_after(&self, pos: u64, mut audiences: impl Iterator<Item = Audience>) -> bool {
-        pos < self.complete_from || audiences.any(|audience| self.indexes(audience, Lane::All, pos).next().is_some())
+    /// [`Kept::notifying_pos`] of the event with this number, if it is kept.
+    fn notifying_pos(&self, number: Option<usize>) -> u64 {
+        let kept = number.and_then(|number| self.kept.get(number.checked_sub(self.first)?));
+        kept.map_or(0, |(kept, _)| kept.notifying_pos)
+    }
+
+    /// Whether these audiences may have an event after `pos` that notifies somebody.
+    pub(super) fn may_notify_after(&self, pos: u64, mut audiences: impl Iterator<Item = Audience>) -> bool {
+        let newest = |audience| self.newest.get(&(audience, Lane::All)).copied();
+        pos < self.complete_from || audiences.any(|audience| self.notifying_pos(newest(audience)) > pos)
     }
 
     /// The indexes in `kept` of what a session has missed after `pos`, in order.

@@ -470,8 +470,8 @@ fn request(context: &SessionContext, session: &Arc<Session>, text: &[u8]) {
     match op {
         Op::Hello { .. } => say(protocol::error(Some(&id), &ApiError::invalid_body("already greeted".to_owned()))),
         Op::Ping => {
-            let notified_pos = session.notified.then(|| context.hub.notified_pos().to_string());
-            say(protocol::ok(&id, PosBody { pos: context.hub.pos(), notified_pos }));
+            let (pos, notified_pos) = context.hub.positions();
+            say(protocol::ok(&id, PosBody { pos, notified_pos: session.notified.then(|| notified_pos.to_string()) }));
         }
         Op::Read { channel, seq, .. } => {
             context.read_marks.note(session.user, channel, seq);
