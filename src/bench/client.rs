@@ -4,9 +4,8 @@
 //! certificate of its own authority); never give it a token that matters on a network that is not yours.
 
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -16,13 +15,12 @@ use http_body_util::{BodyExt, Limited};
 use hyper::client::conn::http1::SendRequest;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, RETRY_AFTER};
 use hyper::{Method, Request, StatusCode};
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::pki_types::ServerName;
 use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpSocket, TcpStream};
-use tokio_rustls::TlsConnector;
 
+use super::client_tls::Connectors;
 use super::error::BenchError;
 use crate::limits::{BENCH_CONNECT_SECONDS_MAX, BENCH_RESPONSE_BYTES_MAX, BENCH_RETRIES_MAX};
 
@@ -81,7 +79,7 @@ impl AsyncWrite for Stream {
 pub struct Endpoint {
     authority: String,
     address: SocketAddr,
-    tls: Option<(TlsConnector, ServerName<'static>)>,
+    tls: Option<(Connectors, ServerName<'static>)>,
 }
 
 impl Endpoint {
@@ -106,7 +104,7 @@ impl Endpoint {
             .ok_or_else(|| wrong("the name has no address"))?;
         let tls = if secure {
             let name = ServerName::try_from(host.to_owned()).map_err(|_| wrong("TLS cannot check this name"))?;
-            Some((TlsConnector::from(Arc::new(tls_config(trust)?)), name))
+            Some((Connectors::new(trust)?, name))
         } else {
             None
         };
@@ -126,7 +124,7 @@ impl Endpoint {
         self.address.ip().is_loopback()
     }
 
-    /// Connects, from `source` if given.
+    /// Connects, from `source` if given. That stands for another machine, which has no TLS session to resume.
     ///
     /// # Errors
     /// The connection or the TLS handshake failed or took too long.
@@ -141,7 +139,8 @@ impl Endpoint {
             stream.set_nodelay(true)?;
             match &self.tls {
                 None => Ok(Stream::Plain(stream)),
-                Some((connector, name)) => {
+                Some((connectors, name)) => {
+                    let connector = if source.is_some() { &connectors.without_tickets } else { &connectors.shared };
                     let stream = connector.connect(name.clone(), stream).await?;
                     Ok(Stream::Tls(Box::new(stream)))
                 }
@@ -151,74 +150,6 @@ impl Endpoint {
             Ok(result) => result.map_err(|error: std::io::Error| BenchError::io(op, &error)),
             Err(_) => Err(BenchError::Protocol { op, detail: "no answer in time".to_owned() }),
         }
-    }
-}
-
-fn tls_config(trust: &Trust) -> Result<rustls::ClientConfig, BenchError> {
-    let mut provider = holdfast_base::tls::browser_provider();
-    // Chromium's first choice. The library's own is AES-256 with SHA-384, whose handshake costs more.
-    provider.cipher_suites.sort_by_key(|suite| suite.suite() != rustls::CipherSuite::TLS13_AES_128_GCM_SHA256);
-    let provider = Arc::new(provider);
-    let builder = rustls::ClientConfig::builder_with_provider(provider.clone())
-        .with_safe_default_protocol_versions()
-        .map_err(|error| BenchError::options(error.to_string()))?;
-    Ok(match trust {
-        Trust::CaFile(path) => builder.with_root_certificates(read_roots(path)?).with_no_client_auth(),
-        Trust::AnyCertificate => builder
-            .dangerous()
-            .with_custom_certificate_verifier(Arc::new(BelieveAnyone(provider)))
-            .with_no_client_auth(),
-    })
-}
-
-fn read_roots(path: &Path) -> Result<rustls::RootCertStore, BenchError> {
-    let wrong = |why: String| BenchError::options(format!("CA file {}: {why}", path.display()));
-    let mut roots = rustls::RootCertStore::empty();
-    for certificate in CertificateDer::pem_file_iter(path).map_err(|error| wrong(error.to_string()))? {
-        let certificate = certificate.map_err(|error| wrong(error.to_string()))?;
-        roots.add(certificate).map_err(|error| wrong(error.to_string()))?;
-    }
-    if roots.is_empty() { Err(wrong("no certificate in it".to_owned())) } else { Ok(roots) }
-}
-
-/// Believes any certificate; still checks that the peer holds its key. Only for one's own server.
-#[derive(Debug)]
-struct BelieveAnyone(Arc<rustls::crypto::CryptoProvider>);
-
-impl rustls::client::danger::ServerCertVerifier for BelieveAnyone {
-    fn verify_server_cert(
-        &self,
-        _end_entity: &CertificateDer<'_>,
-        _intermediates: &[CertificateDer<'_>],
-        _server_name: &ServerName<'_>,
-        _ocsp_response: &[u8],
-        _now: UnixTime,
-    ) -> Result<rustls::client::danger::ServerCertVerified, rustls::Error> {
-        Ok(rustls::client::danger::ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &rustls::DigitallySignedStruct,
-    ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        rustls::crypto::verify_tls12_signature(message, certificate, signature, algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &rustls::DigitallySignedStruct,
-    ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        rustls::crypto::verify_tls13_signature(message, certificate, signature, algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<rustls::SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
     }
 }
 

@@ -12,6 +12,7 @@ pub(crate) mod audit;
 pub mod calls;
 pub(crate) mod check;
 pub mod client;
+mod client_tls;
 pub(crate) mod cluster;
 pub(crate) mod company;
 pub(crate) mod comparison;

@@ -45,8 +45,8 @@ pub const BENCH_INVITE_USES: usize = 1_000;
 pub const BENCH_SETUP_CONNECTIONS: usize = 32;
 /// WebSockets that are opened at the same time: below the listener's backlog.
 pub const BENCH_OPENING_MAX: usize = 64;
-/// Pages that connect to a standby or wait there at the same time: below the kernel's default cap of a listen queue, 4,096.
-pub const BENCH_TAKEOVER_PAGES_MAX: usize = 3_000;
+/// Pages that connect to a standby at the same time. Any number may then wait there.
+pub const BENCH_TAKEOVER_PAGES_MAX: usize = 128;
 /// Connections from one loopback address: below half of the ephemeral ports (28,232 by default), which Linux tries first.
 pub const BENCH_CONNECTIONS_PER_ADDRESS: usize = 10_000;
 /// Bytes read at once, for all sockets of the thread: fits the second-level cache.

@@ -102,20 +102,27 @@ impl Socket {
         (hello, query): (&Hello<'_>, &str),
         buffer: &SharedBuffer,
     ) -> Result<(Self, Value), BenchError> {
-        let op = || "open a WebSocket".to_owned();
-        let opening = async {
-            let mut stream = endpoint.connect(hello.source).await?;
-            let tail = upgrade(&mut stream, endpoint.authority(), query).await?;
-            let seed = u64::from_ne_bytes(*uuid::Uuid::new_v4().as_bytes().first_chunk().expect("a UUID has 16 bytes"));
-            let out = Outbox { bytes: BytesMut::new(), keys: Picker::new(seed) };
-            let mut socket = Self { stream, tail, out, must_flush: false, buffer: buffer.clone() };
-            let answer = socket.hello(hello).await?;
-            Ok((socket, answer))
-        };
-        match tokio::time::timeout(Duration::from_secs(BENCH_CONNECT_SECONDS_MAX), opening).await {
-            Ok(result) => result,
-            Err(_) => Err(BenchError::Protocol { op: op(), detail: "no answer in time".to_owned() }),
-        }
+        let mut socket = Self::open(endpoint, (hello.source, query), buffer).await?;
+        let answer = socket.greet(hello).await?;
+        Ok((socket, answer))
+    }
+
+    /// Connects from a source address, and upgrades.
+    pub(crate) async fn open(
+        endpoint: &Endpoint,
+        (source, query): (Option<IpAddr>, &str),
+        buffer: &SharedBuffer,
+    ) -> Result<Self, BenchError> {
+        let mut stream = endpoint.connect(source).await?;
+        let tail = in_time(upgrade(&mut stream, endpoint.authority(), query)).await?;
+        let seed = u64::from_ne_bytes(*uuid::Uuid::new_v4().as_bytes().first_chunk().expect("a UUID has 16 bytes"));
+        let out = Outbox { bytes: BytesMut::new(), keys: Picker::new(seed) };
+        Ok(Self { stream, tail, out, must_flush: false, buffer: buffer.clone() })
+    }
+
+    /// Says hello, and returns the answer.
+    pub(crate) async fn greet(&mut self, hello: &Hello<'_>) -> Result<Value, BenchError> {
+        in_time(self.hello(hello)).await
     }
 
     async fn hello(&mut self, hello: &Hello<'_>) -> Result<Value, BenchError> {
@@ -269,6 +276,11 @@ impl Socket {
         }
         Ok(Turn::Progress)
     }
+}
+
+async fn in_time<T>(step: impl Future<Output = Result<T, BenchError>>) -> Result<T, BenchError> {
+    let late = |_| BenchError::Protocol { op: "open a WebSocket".to_owned(), detail: "no answer in time".to_owned() };
+    tokio::time::timeout(Duration::from_secs(BENCH_CONNECT_SECONDS_MAX), step).await.map_err(late)?
 }
 
 /// What a hello that was not welcomed means.

@@ -60,10 +60,10 @@ pub(super) struct Office {
     general: u64,
     /// The servers are those of `--baseline`, and the pages behave like those of release 0.3.0.
     is_baseline: bool,
-    /// Bounds the pages that are opening or returning. Each keeps its place until it is done, so they finish one after the other.
+    /// Bounds the pages that are loading or looking for a node. Each keeps its place until it is done, so they finish one after the other.
     /// Thousands that wait in `follow` would take the load generator's thread with their polling.
     arrivals: Semaphore,
-    /// Bounds the pages that wait at a standby, which do not poll.
+    /// Bounds the pages that are connecting to a standby.
     takeovers: Semaphore,
     /// Bounds the HTTP connections. The load generator has no open files to spare for idle ones.
     lines: Semaphore,
@@ -356,18 +356,20 @@ impl Page {
     /// Waits at the standby until that takes over. `None` if there is none, or it does not.
     async fn await_takeover(&self) -> Option<Found> {
         let (node, nodes) = (self.standby.take()?, &self.office.nodes);
-        let _place = self.office.takeovers.acquire().await;
+        let place = self.office.takeovers.acquire().await;
         // A browser also asks the node that it has lost, which refuses the connection.
         drop(nodes.endpoint_of(self.node.get()).connect(None).await);
-        let (hello, query) = (self.hello(), format!("{SOCKET_QUERY}&takeover=true"));
-        let (socket, answer) =
-            Socket::connect_with(&nodes.endpoint_of(node), (&hello, &query), &self.office.buffer).await.ok()?;
+        let (endpoint, query) = (nodes.endpoint_of(node), format!("{SOCKET_QUERY}&takeover=true"));
+        let mut socket = Socket::open(&endpoint, (Some(self.source), &query), &self.office.buffer).await.ok()?;
+        drop(place);
+        let answer = socket.greet(&self.hello()).await.ok()?;
         nodes.prefer(node);
         Some(self.welcomed(Found { node, socket, answer }))
     }
 
     /// Looks for any node that serves.
     async fn search(&self) -> Result<Found, BenchError> {
+        let _place = self.office.arrivals.acquire().await;
         let found = self.connect(Reach::Any).await?;
         if self.office.nodes.count() > 1 {
             // A browser asks this first, to learn whether the node serves.
@@ -414,9 +416,7 @@ impl Page {
     async fn come_back(self: &Rc<Self>) -> Result<Socket, BenchError> {
         drop(self.office.address.read().await);
         let (lost, notified_pos) = (self.node.get(), self.notified_pos.take().min(self.pos.get()));
-        let taken_over = self.await_takeover().await;
-        let _place = self.office.arrivals.acquire().await;
-        let Found { socket, answer, .. } = match taken_over {
+        let Found { socket, answer, .. } = match self.await_takeover().await {
             Some(found) => found,
             None => self.search().await?,
         };
@@ -428,6 +428,7 @@ impl Page {
             });
         } else {
             add(&self.office.stats.refetches, 1);
+            let _place = self.office.arrivals.acquire().await;
             self.load().await?;
         }
         add(&self.office.stats.reconnects, 1);
