@@ -226,7 +226,7 @@ async fn a_company_that_chats_already_moves_to_its_directory_at_the_shell() {
     assert!(run("list", 0).await.contains("no directory"));
 }
 
-/// With `--no-capture` it tells the figures of `docs/PERFORMANCE.md`.
+/// With `--no-capture` it prints its times.
 #[tokio::test]
 async fn ten_thousand_people_are_read_whole() {
     let corp = Corp::openldap(10_000).await;
