@@ -7,6 +7,7 @@
 pub(crate) mod blob_list;
 mod clock;
 pub mod crypt;
+mod doubts;
 pub mod drill;
 mod error;
 pub mod job;

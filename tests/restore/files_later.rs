@@ -228,6 +228,34 @@ async fn a_copy_that_is_damaged_in_the_backup_is_replaced_once_the_file_is_back(
 }
 
 #[tokio::test]
+async fn a_damaged_copy_that_a_restore_or_a_repair_has_met_is_not_reused() {
+    for is_restored in [true, false] {
+        let restored = Restored::new(false, "--replace-original").await;
+        let (repository, data) = (restored.path("repository"), restored.path("data"));
+        let damage = || std::fs::write(restored.in_backup(1), "SECOND").unwrap();
+        if is_restored {
+            damage();
+            let command = restore(&repository, &data).argument("--force").argument("--replace-original");
+            command.argument("--skip-damaged-files").run().await.expect(0);
+        }
+        let (mut server, owner) = restored.start().await;
+        if !is_restored {
+            restored.until_finished(&owner).await;
+            back_up_on(&owner.api, "disk", true).await;
+            damage();
+            std::fs::remove_file(stored_at(&data, &restored.messages[1])).unwrap();
+            server.command(&["files", "check"]).run().await.expect(1);
+        }
+        send_file(&owner, &restored.channel, "found.txt", CONTENTS[1].as_bytes()).await;
+        back_up_on(&owner.api, "disk", false).await;
+        assert_eq!(std::fs::read_to_string(restored.in_backup(1)).unwrap(), CONTENTS[1]);
+        let drill = Command::new(&["drill", "--json", "--from", repository.to_str().unwrap()]).run().await.json();
+        assert_eq!((&drill["good"], &drill["counts"]["blobs"]), (&json!(true), &json!(5)), "{drill}");
+        server.stop().await;
+    }
+}
+
+#[tokio::test]
 async fn a_backup_inside_the_data_directory_is_refused_and_doctor_names_pending_files() {
     let restored = Restored::new(false, "--rehearsal").await;
     let (data, inside) = (restored.path("data"), restored.path("data/backups"));

@@ -49,7 +49,7 @@ use journal::Journal;
 use plan::{Files, Known, Plan, Wanted};
 use send::Sender;
 
-pub(crate) use damage::Damage;
+pub(crate) use damage::{Damage, damaged_copies};
 
 pub(crate) use notes::Notes;
 
@@ -406,27 +406,12 @@ impl Run<'_> {
     fn choose_files(&self, known: &mut Known<'_>) -> Result<Files, BackupError> {
         loop {
             let files = Files::look(self.source, known)?;
-            let damaged = self.find_damaged(&known.take_doubted(&files.stored))?;
+            let damaged = damage::read_copies(self.repository, &known.take_doubted(&files.stored), &self.meter)?;
             if damaged.is_empty() {
                 return Ok(files);
             }
             known.add_damaged(self.repository, damaged)?;
         }
-    }
-
-    /// Reads these stored files, and returns the paths of those that are missing or not as their lists say.
-    fn find_damaged(&self, files: &[(String, BlobLine)]) -> Result<Vec<String>, BackupError> {
-        let damaged = workers::map(files, BACKUP_WORKERS_MAX, |(path, line)| {
-            self.meter.check()?;
-            match self.repository.read_back(path) {
-                Ok((size, blake3)) if size == line.size && blake3 == line.blake3 => Ok(None),
-                Ok(_) | Err(BackupError::Part { .. } | BackupError::Target(TargetError::NotFound(_))) => {
-                    Ok(Some(path.clone()))
-                }
-                Err(error) => Err(error),
-            }
-        })?;
-        Ok(damaged.into_iter().flatten().collect())
     }
 
     /// Writes the snapshot, and sends the files that there are meanwhile: the one needs a processor, the others the target.

@@ -339,8 +339,10 @@ fn build_and_place(
     let (opened, mut lists) = opened?;
     lists.fit_to(opened.node.projection()).map_err(RestoreError::state)?;
 
-    if let Some(skipped) = &source.skipped {
-        checked.blobs.retain(|blob| !skipped.lock().contains(&blob.hash));
+    if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock) {
+        checked.blobs.retain(|blob| !skipped.contains(&blob.hash));
+        let doubts = crate::doubts::Doubts::of(staging.dir());
+        skipped.iter().try_for_each(|hash| doubts.add(hash)).map_err(RestoreError::io("write", staging.dir()))?;
     }
     if let Some(blobs) = left_out {
         checked.blobs = later::referenced(opened.node.projection(), &blobs)?;

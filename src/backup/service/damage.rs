@@ -3,12 +3,15 @@
 
 use std::path::Path;
 
+use holdfast_base::blobs::BlobHash;
 use holdfast_base::clock::now_ms;
+use holdfast_core::chat::contents;
 
 use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
 use super::work::{Ended, Work};
-use crate::job::Damage;
+use crate::doubts::Doubts;
+use crate::job::{self, Damage, Job};
 use crate::repository::Repository;
 use crate::repository::markers::Statement;
 use crate::repository::survey::{Survey, Verdict};
@@ -51,9 +54,7 @@ impl Work<'_> {
         let (JobKind::Verify { backup } | JobKind::Drill { backup }) = kind else { return };
         let (is_from_verify, text) = (matches!(kind, JobKind::Verify { .. }), ended.outcome.text.clone());
         if ended.outcome.code.as_ref().is_some_and(|code| code.starts_with("part_")) {
-            let at_ms = now_ms();
-            Damage { text: text.clone(), is_from_verify, at_ms, ..Damage::default() }.write(&self.scratch);
-            self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
+            self.note_damage(repository, text, is_from_verify);
         } else if ended.state == JobState::Done && backup.is_none() {
             if is_from_verify {
                 Inventory::note_damaged(&self.scratch, self.survey, Vec::new());
@@ -63,6 +64,33 @@ impl Work<'_> {
                 Damage::clear(&self.scratch);
             }
         }
+    }
+
+    fn note_damage(&self, repository: &Repository, text: String, is_from_verify: bool) {
+        let at_ms = now_ms();
+        Damage { text: text.clone(), is_from_verify, at_ms, ..Damage::default() }.write(&self.scratch);
+        self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
+    }
+
+    /// Before a backup: reads this target's copies of the doubted files, and records damage as a verification does.
+    pub(super) fn check_doubts(&self, repository: &Repository, job: &Job, watch: Watch<'_>) -> Result<(), BackupError> {
+        let (doubts, target) = (Doubts::of(&self.options.data), self.target.name.as_str());
+        let io = || BackupError::io("update the doubted files in", &self.options.data);
+        let hashes = doubts.unchecked(target).map_err(io())?;
+        // Known damage has the whole target read anyway.
+        if !hashes.is_empty() && Damage::read(&self.scratch).is_none_or(|damage| damage.is_avoided) {
+            let damaged = job::damaged_copies((repository, self.survey), (job, &self.scratch), &hashes, watch)?;
+            if let Some(path) = damaged.first() {
+                self.note_damage(repository, format!("{path} is damaged or missing"), true);
+            }
+        }
+        hashes.iter().try_for_each(|hash| doubts.mark_checked(hash, target)).map_err(io())?;
+        let targets = Vec::from_iter(self.settings.targets.iter().map(|target| target.name.as_str()));
+        let is_missing = |hash: &BlobHash| match contents::referenced(self.options.node.projection(), &hash.0) {
+            Ok(content) => content.is_some_and(|content| !self.options.blobs.has(hash, content.bytes)),
+            Err(_) => true,
+        };
+        doubts.forget_settled(&targets, is_missing).map_err(io())
     }
 
     fn tell_other_nodes(&self, repository: &Repository, statement: Statement) {

@@ -119,16 +119,19 @@ impl Work<'_> {
             tracing::warn!(%error, target = self.target.name, "cannot pin the backup that has lost records");
         }
         let source = self.source(Arc::new(signer));
+        let mut job = job::Job { kind: BackupKind::Incremental, recipients };
+        self.check_doubts(repository, &job, watch)?;
         let is_damaged = self.find_damage(repository, watch)?;
-        let kind =
-            if full || is_damaged || self.has_failed_drill() { BackupKind::Full } else { BackupKind::Incremental };
-        let outcome = job::run_after(&source, (repository, self.survey), &job::Job { kind, recipients }, watch)?;
+        if full || is_damaged || self.has_failed_drill() {
+            job.kind = BackupKind::Full;
+        }
+        let outcome = job::run_after(&source, (repository, self.survey), &job, watch)?;
         if outcome.made.is_some() || !is_damaged {
             self.settle_damage(repository, watch);
         }
 
         let mut text = outcome.reason.clone();
-        if kind == BackupKind::Full && !full {
+        if job.kind == BackupKind::Full && !full {
             text = text.replace(job::FULL_ASKED_FOR, "the newest backup is damaged, or has failed its drill");
         }
         if let Some(made) = &outcome.made {

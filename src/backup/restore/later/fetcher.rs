@@ -25,6 +25,7 @@ use super::queue::TICK;
 use super::{FILE, PendingFiles, Stored, pin};
 use crate::Pace;
 use crate::crypt::Identity;
+use crate::doubts::Doubts;
 use crate::limits::{
     BACKUP_NICE, RESTORE_FILE_WORKERS, RESTORE_FILES_SPARE_BYTES, RESTORE_RECHECK_SECONDS, RESTORE_RETRY_SECONDS,
 };
@@ -278,7 +279,8 @@ impl Fetcher {
         let is_first = self.pending.0.state.lock().entries.get(hash).is_some_and(|entry| entry.failed.is_none());
         if is_first {
             tracing::error!(%error, blob = %hash, "a file is missing or damaged in the backup");
-            // Otherwise the next backup there would refer to it again. A target that cannot be written gets none.
+            Doubts::of(&self.parts.data).add_or_log(hash);
+            // This tells the other nodes, if the target can be written.
             if !restore_purpose::is_rehearsal(&self.parts.data) {
                 drop(round.repository.note_damage());
             }
