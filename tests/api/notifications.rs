@@ -45,6 +45,9 @@ async fn a_page_gets_the_same_list_over_its_websocket() {
     next(&mut page).await;
     owner.api.put(&format!("/channels/{channel}/pins/1"), json!({})).await.expect(204);
     assert_eq!(page.ask(since).await["items"][0]["reason"], "mention");
+    let pos = page.ask(json!({"op": "ping"})).await["pos"].take();
+    owner.api.patch(&format!("/channels/{channel}"), 1, json!({"archived": true})).await.expect(200);
+    assert!(page.ask(json!({"op": "notifications", "pos": pos})).await["items"].is_array(), "it changes what waits");
     assert!(page.ask(json!({"op": "notifications", "pos": "999999"})).await["items"].is_array(), "of another history");
     program.refused(json!({"op": "notifications"}), "invalid_body").await;
     program.ask(json!({"op": "ping"})).await;

@@ -13,7 +13,6 @@ use holdfast_core::event::{Message, Quote};
 use holdfast_core::ids::ChannelId;
 use holdfast_store::node::Published;
 
-use super::changes::Change;
 use super::events::{PassingEvent, encode, encode_event, texts};
 use super::replay::{Interest, Lane, ReplayIndex, classify};
 use crate::limits;
@@ -129,11 +128,19 @@ impl Deletions {
     }
 }
 
+/// Whether an event cannot add a notification. Only the frequent ones are named.
+const fn is_silent(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::Read { .. } | Event::PollVoted { .. } | Event::DraftUpdated { .. } | Event::MessagePinned { .. }
+    )
+}
+
 impl Kept {
     /// An event for its own audience.
     pub(super) fn event(&Published { pos, at_ms, ref event }: &Published, content: Content) -> Self {
         let (lane, interest) = classify(event);
-        let (subject, notifying_pos) = (Subject::of(event), Change::of(event).map_or(0, |_| pos));
+        let (subject, notifying_pos) = (Subject::of(event), if is_silent(event) { 0 } else { pos });
         Self { pos, at_ms, audience: event.audience(), lane, interest, content, subject, notifying_pos }
     }
 
