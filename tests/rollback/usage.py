@@ -25,6 +25,7 @@ EXEMPT = {
         "* answers/*",
         "* cases/*/suggestion",
     ],
+    "needs a participant with a media connection": ["PUT channels/*/calls/*/host"],
     "changes the installation": [
         "* setup*",
         "* admin/update*",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from client import Steps, Team, if_available
+from client import Steps, Team, User, if_available
 
 
 def archiving(team: Team) -> Steps:
@@ -105,6 +105,20 @@ def sidebar(team: Team) -> Steps:
     team.ann.put("me/sidebar", sections=standard)
 
 
+def _companion(user: User) -> User:
+    user.team.owner.put("admin/desktops", on=True)
+    code = user.post("me/desktop/codes")["code"]
+    paired = user.team.anonymous.post("desktop/sessions", code=code, device=user.team.name("desk"))
+    user.put("me/desktop", desktop_id=paired["id"])
+    return User(user.team, paired["secret"], user.id, user.name)
+
+
+def desktop(team: Team) -> Steps:
+    companion = _companion(team.bob)
+    yield
+    companion.post("desktop/pong")
+
+
 def calls(team: Team) -> Steps:
     settings = {"calls_max": 50, "participants_max": 50, "allow_apps": False}
     team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=True, **settings)
@@ -112,9 +126,16 @@ def calls(team: Team) -> Steps:
     call = f"channels/{channel}/calls/{team.owner.post(f'channels/{channel}/calls')['id']}"
     team.owner.delete(f"{call}/participants/{team.ann.id}")
     team.owner.post(f"{call}/decline")
+    with if_available:
+        channel = team.add_channel("public")
+        call = f"channels/{channel}/calls/{team.owner.post(f'channels/{channel}/calls')['id']}"
+        team.owner.post(f"{call}/rings", user_id=team.ann.id)
+        _companion(team.ann).post(f"desktop/{call}/decline")
+        team.owner.delete(call)
+        team.owner.delete(f"admin/calls/ongoing/{team.owner.post(f'channels/{channel}/calls')['id']}")
     yield
     team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=False, **settings)
 
 
 FEATURES = [calls, archiving, membership, groups, user_groups, closing, suspensions, switches, keyword_replies, sidebar]
-FEATURES += [adding]
+FEATURES += [adding, desktop]

@@ -49,4 +49,12 @@ def pictures(team: Team) -> Steps:
         team.owner.delete(path)
 
 
-FEATURES = [attachments, removal, pictures]
+def emoji(team: Team) -> Steps:
+    team.owner.put("settings/emoji", only_admins=team.flag())
+    upload = team.owner.upload("emoji.png", _png(team))
+    added = team.owner.post("emoji", name=team.name("emoji"), upload=upload, sticker=team.flag())
+    yield
+    team.owner.delete(f"emoji/{added['id']}")
+
+
+FEATURES = [attachments, removal, pictures, emoji]
