@@ -28,6 +28,8 @@ FILE_USAGE = "settings/files/usage"
 VOLATILE = {"pos", "history"}
 # Intended differences from a release. Since 0.2.0, admins do not see the names of others' private channels.
 CHANGED_SINCE = {"0.1.0": [r"settings/files/usage'\) channels", r"audit\?.* name: .*'(room-\d+|filler)'"]}
+# A release sees a desktop companion as an expired session, so that its secret cannot sign in.
+COMPANION = r"me/sessions'\) items\[\d+\] expires_ms: (1, then 253402300799000|253402300799000, then 1)$"
 
 
 class Reader:
@@ -122,7 +124,7 @@ def require_files(node: Container, team: Team, view: View) -> None:
 
 
 def compare(before: View, after: View, release: str) -> list[str]:
-    intended = CHANGED_SINCE.get(release, [])
+    intended = [COMPANION, *CHANGED_SINCE.get(release, [])]
     return [line for line in differences(before, after) if not any(re.search(it, line) for it in intended)]
 
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from client import Steps, Team, User, if_available
+from report import require, until
+
+from client import Steps, Team, Unavailable, User, if_available
 
 
 def archiving(team: Team) -> Steps:
@@ -122,17 +124,21 @@ def desktop(team: Team) -> Steps:
 def calls(team: Team) -> Steps:
     settings = {"calls_max": 50, "participants_max": 50, "allow_apps": False}
     team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=True, **settings)
-    channel = team.add_channel("public")
-    call = f"channels/{channel}/calls/{team.owner.post(f'channels/{channel}/calls')['id']}"
+    until("the media port is open", lambda: require(team.owner.get("admin/calls")["node"]["open"], "it is not"))
+    calls = f"channels/{team.add_channel('public')}/calls"
+    call = f"{calls}/{team.owner.post(calls)['id']}"
+    with if_available:
+        team.owner.post(f"{call}/rings", user_id=team.bob.id)
+    with if_available:
+        _companion(team.bob).post(f"desktop/{call}/decline")
     team.owner.delete(f"{call}/participants/{team.ann.id}")
     team.owner.post(f"{call}/decline")
-    with if_available:
-        channel = team.add_channel("public")
-        call = f"channels/{channel}/calls/{team.owner.post(f'channels/{channel}/calls')['id']}"
-        team.owner.post(f"{call}/rings", user_id=team.ann.id)
-        _companion(team.ann).post(f"desktop/{call}/decline")
-        team.owner.delete(call)
-        team.owner.delete(f"admin/calls/ongoing/{team.owner.post(f'channels/{channel}/calls')['id']}")
+    for parent in (calls, "admin/calls/ongoing"):
+        call = team.owner.post(calls)["id"]
+        try:
+            team.owner.delete(f"{parent}/{call}")
+        except Unavailable:
+            team.owner.post(f"{calls}/{call}/decline")
     yield
     team.owner.put("admin/calls", team.owner.get("admin/calls")["version"], enabled=False, **settings)
 
