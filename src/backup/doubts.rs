@@ -25,15 +25,15 @@ impl Doubts {
         Self::of(store.uploads().ancestors().nth(2).unwrap_or(Path::new("")))
     }
 
-    /// Adds a file. One that is already listed is not checked again.
-    pub(crate) fn add(&self, hash: &BlobHash) -> io::Result<()> {
-        let name = hash.to_string();
-        if self.0.join(&name).exists() { Ok(()) } else { scratch::write(&self.0, &name, &BTreeSet::<String>::new()) }
+    /// Adds files. One that is already listed is not checked again.
+    pub(crate) fn add<'a>(&self, hashes: impl IntoIterator<Item = &'a BlobHash>) -> io::Result<()> {
+        let mut new = hashes.into_iter().map(ToString::to_string).filter(|name| !self.0.join(name).exists());
+        new.try_for_each(|name| scratch::write(&self.0, &name, &BTreeSet::<String>::new()))
     }
 
     /// The same where the caller is already reporting the damage.
     pub(crate) fn add_or_log(&self, hash: &BlobHash) {
-        if let Err(error) = self.add(hash) {
+        if let Err(error) = self.add([hash]) {
             tracing::error!(%error, blob = %hash, "cannot record a damaged copy: run `holdfast backup verify`");
         }
     }
@@ -82,7 +82,7 @@ mod tests {
         let (data, hash) = (tempfile::tempdir().unwrap(), BlobHash::of(b"lost"));
         let doubts = Doubts::of(data.path());
         let open = || ["nas", "usb"].map(|target| doubts.unchecked(target).unwrap().len());
-        let add = || Doubts::beside(&BlobStore::open(&data.path().join("blobs")).unwrap()).add(&hash).unwrap();
+        let add = || Doubts::beside(&BlobStore::open(&data.path().join("blobs")).unwrap()).add([&hash]).unwrap();
         assert_eq!(open(), [0, 0]);
         add();
         doubts.mark_checked(&hash, "nas").unwrap();

@@ -72,7 +72,7 @@ const BANNED: &[Banned] = &[
         call: "ClientConfig::builder",
         instead: "tls::trust::tls_config, so that every outgoing connection trusts the same certificates",
         // The members of a pair trust only their own CA, and sites only pinned keys; the load generator talks only to Holdfast.
-        allowed: &["src/base/tls/trust.rs", "src/peer/pki/tls.rs", "src/sites/tls.rs", "src/bench/client.rs"],
+        allowed: &["src/base/tls/trust.rs", "src/peer/pki/tls.rs", "src/sites/tls.rs", "src/bench/client_tls.rs"],
     },
     Banned { call: "rustls_native_certs", instead: "tls::trust::tls_config", allowed: &["src/base/tls/trust.rs"] },
     Banned {

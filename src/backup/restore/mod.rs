@@ -55,6 +55,7 @@ pub use purpose::Purpose;
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
+use crate::doubts::Doubts;
 use fetch::{Source, WantedBlob};
 use in_use::InUse;
 use machine::Machine;
@@ -341,8 +342,7 @@ fn build_and_place(
 
     if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock) {
         checked.blobs.retain(|blob| !skipped.contains(&blob.hash));
-        let doubts = crate::doubts::Doubts::of(staging.dir());
-        skipped.iter().try_for_each(|hash| doubts.add(hash)).map_err(RestoreError::io("write", staging.dir()))?;
+        Doubts::of(staging.dir()).add(&*skipped).map_err(RestoreError::io("write into", staging.dir()))?;
     }
     if let Some(blobs) = left_out {
         checked.blobs = later::referenced(opened.node.projection(), &blobs)?;
