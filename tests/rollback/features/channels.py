@@ -116,7 +116,7 @@ def _companion(user: User) -> User:
 
 
 def desktop(team: Team) -> Steps:
-    companion = _companion(team.bob)
+    companion = _companion(team.ann)
     yield
     companion.post("desktop/pong")
 
