@@ -129,3 +129,5 @@ pub const SEARCH_FILES_WAITING_MAX: usize = 100_000;
 pub const SEARCH_FILE_TRIES_MAX: u32 = 600;
 /// An index of up to this size is verified before it is searched, which takes milliseconds.
 pub(crate) const SEARCH_VERIFY_AT_ONCE_BYTES: u64 = 4 << 20;
+/// How much longer than a read the background verification pauses after it. After a reboot, searches and pages wait for the same disk.
+pub(crate) const SEARCH_VERIFY_PAUSE_FACTOR: u32 = 4;
