@@ -14,7 +14,6 @@ const LISTS: [(&str, &str); 13] = [
     ("newest messages", "/channels/{channel}/messages?limit=60"),
     ("oldest messages", "/channels/{channel}/messages?after=0&limit=60"),
     ("jump to a date", "/channels/{channel}/messages?around_ms=1&limit=60"),
-    ("followed threads", "/threads/followed"),
     ("threads", "/threads"),
     ("threads of a channel", "/channels/{channel}/threads"),
     ("mentions", "/mentions"),
@@ -24,6 +23,8 @@ const LISTS: [(&str, &str); 13] = [
     ("members", "/channels/{channel}/members"),
     ("people", "/users?limit=200"),
     ("search", "/search?q=the"),
+    // Last, because it takes so long that the maintenance after a start would run beside the others.
+    ("followed threads", "/threads/followed"),
 ];
 
 impl Aged<'_> {
