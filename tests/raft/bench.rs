@@ -52,6 +52,13 @@ async fn a_cluster_is_measured_beside_etcd_and_jetstream() {
 }
 
 #[tokio::test]
+async fn a_switchover_is_measured_while_the_former_active_node_passes_clients_on() {
+    let report =
+        bench(&["failover", "--fault", "switchover", "--rounds", "2", "--clients", "6", "--rate", "100"]).await;
+    assert_eq!(report["takeovers"], 2, "{report}");
+}
+
+#[tokio::test]
 async fn growth_from_three_nodes_to_five_and_a_chain_of_replicas_are_measured() {
     let line = "grow --messages 500 --file-bytes 12000000 --clients 6 --rate 200 --seconds 1";
     let report = bench(&line.split(' ').collect::<Vec<_>>()).await;

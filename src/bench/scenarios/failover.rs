@@ -25,7 +25,7 @@ use crate::error::BenchError;
 use crate::gaps::Round;
 use crate::limits::{
     BENCH_BODY_BYTES, BENCH_DISK_FULL_RATE, BENCH_FAILOVER_CLIENTS, BENCH_FAILOVER_ROUNDS, BENCH_FAULT_AFTER_MS,
-    BENCH_FAULT_LASTS_MS, BENCH_POLL_MS, BENCH_SETTLED_MS, BENCH_TAKEOVER_SECONDS_MAX,
+    BENCH_FAULT_LASTS_MS, BENCH_POLL_MS, BENCH_SETTLED_MS, BENCH_STATUS_MS, BENCH_TAKEOVER_SECONDS_MAX,
 };
 use crate::nodes::NodeIndex;
 use crate::station::Body;
@@ -154,7 +154,7 @@ impl Load {
         self.crew.stats.watch_silence();
         let begin = Instant::now();
         pair.break_node(active, self.fault).await?;
-        let nodes = &run.target.nodes;
+        let nodes = Rc::clone(&run.target.nodes);
         let other_node = nodes.index_of(&other_url).ok_or_else(no_pair)?;
         if self.fault == Fault::Partition && self.may_merge {
             // Nobody else decides who may go on, so both may: half of the clients are on the other side of the cut.
@@ -168,10 +168,16 @@ impl Load {
         let limit = if may_stay { lasts } else { Duration::from_secs(BENCH_TAKEOVER_SECONDS_MAX) };
         let mut acknowledged_before = None;
         let mut over_since = None;
+        // A node that hands over keeps its clients and passes their requests on, so they do not show who is active.
+        let (hands_over, mut is_other_active) = (matches!(self.fault, Fault::Switchover | Fault::DiskFull), false);
         loop {
+            if hands_over && !is_other_active {
+                tokio::time::sleep(Duration::from_millis(BENCH_STATUS_MS)).await;
+                is_other_active = run.target.pair().ok_or_else(no_pair)?.state(other).await?.active;
+            }
             tokio::time::sleep(Duration::from_millis(BENCH_POLL_MS)).await;
             let acknowledged = self.crew.stats.acknowledged.get();
-            if nodes.current() == other_node {
+            if is_other_active || nodes.current() == other_node {
                 let before = *acknowledged_before.get_or_insert(acknowledged);
                 if acknowledged > before {
                     over_since.get_or_insert_with(Instant::now);
