@@ -35,11 +35,12 @@ const BANNED: &[Banned] = &[
     Banned {
         call: "thread::sleep(",
         instead: "wait on a condition: a channel, a Condvar, tokio::time",
-        // The last line before the process ends; a lock of another process that can only be polled; copies that are held back.
+        // The last line before the process ends; a lock of another process that can only be polled; copies and reads that are held back.
         allowed: &[
             "src/server/fatal.rs",
             "src/store/projection/sled_store.rs",
             "src/backup/pace.rs",
+            "src/search/verification.rs",
             "src/targets/folder/mod.rs",
         ],
     },
