@@ -132,7 +132,10 @@ async fn after_an_idle_time_out_there_is_no_text_until_the_browser_signs_in_agai
 #[tokio::test]
 async fn only_what_the_page_has_shown_is_silent_afterwards() {
     let (mut server, owner, member, direct) = start().await;
-    let Companion { id, api, lines } = Companion::pair(&server, &member).await;
+    let mut paired = Companion::pair(&server, &member).await;
+    // Until then it is not connected either, and would count as gone too early.
+    paired.next("ready").await;
+    let Companion { id, api, lines } = paired;
     drop(lines);
     let report =
         async |page: Value| member.api.put("/me/desktop", page).await.expect(200)["desktop"]["connected"].take();
