@@ -46,9 +46,14 @@ export function failoverCases({ test, company, installation, model }) {
         const { body } = await user.answerTo(question);
         assert.match(body, expected[step] ?? /^Second attempt$/, step);
         // If only the killed node logged the first answer, the merge drops that answer and audits its use.
-        const mayBeInTail = shape === "Pair" && fault === "kill -9" && step === "finishing" && body !== "First attempt";
+        const mayBeInTail = shape === "Pair" && fault === "kill -9" && body !== "First attempt";
+        // A former leader passes on an answer that it could not log, while the new one may be asking the model again.
+        const mayOverlap = shape === "Cluster" && fault === "a switchover";
+        const calls = model.calls.filter((call) => call.question.endsWith(step)).length;
+        const isRacing = step === "finishing" || step === "waiting";
         const uses = (await company.owner.list(`/audit?action=ai.use&actor=${user.id}`)).length;
-        assert(uses === 1 || (mayBeInTail && uses === 2), `${step}: ${uses} audit records`);
+        const most = isRacing && (mayBeInTail || mayOverlap) ? calls : 1;
+        assert(calls >= 1 && uses >= 1 && uses <= most, `${step}: ${uses} audit records of ${calls} calls`);
       }
     });
   }
