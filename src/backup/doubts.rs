@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::blobs::BlobHash;
 use holdfast_base::ops::durable_file::remove_durably;
 
 use crate::scratch;
@@ -20,11 +20,6 @@ impl Doubts {
         Self(data.join("backup").join("doubted-files"))
     }
 
-    /// Those of the data directory that a store is in.
-    pub(crate) fn beside(store: &BlobStore) -> Self {
-        Self::of(store.uploads().ancestors().nth(2).unwrap_or(Path::new("")))
-    }
-
     /// Adds files. One that is already listed is not checked again.
     pub(crate) fn add<'a>(&self, hashes: impl IntoIterator<Item = &'a BlobHash>) -> io::Result<()> {
         let mut new = hashes.into_iter().map(ToString::to_string).filter(|name| !self.0.join(name).exists());
@@ -35,6 +30,13 @@ impl Doubts {
     pub(crate) fn add_or_log(&self, hash: &BlobHash) {
         if let Err(error) = self.add([hash]) {
             tracing::error!(%error, blob = %hash, "cannot record a damaged copy: run `holdfast backup verify`");
+        }
+    }
+
+    /// Adds those of the data directory that this one replaces. That one may be unreadable, which must not stop a restore.
+    pub(crate) fn inherit(&self, replaced: &Path) {
+        if let Err(error) = Self::of(replaced).all().and_then(|hashes| self.add(&hashes)) {
+            tracing::error!(%error, "cannot keep the record of damaged copies: run `holdfast backup verify`");
         }
     }
 
@@ -82,7 +84,7 @@ mod tests {
         let (data, hash) = (tempfile::tempdir().unwrap(), BlobHash::of(b"lost"));
         let doubts = Doubts::of(data.path());
         let open = || ["nas", "usb"].map(|target| doubts.unchecked(target).unwrap().len());
-        let add = || Doubts::beside(&BlobStore::open(&data.path().join("blobs")).unwrap()).add([&hash]).unwrap();
+        let add = || doubts.add([&hash]).unwrap();
         assert_eq!(open(), [0, 0]);
         add();
         doubts.mark_checked(&hash, "nas").unwrap();

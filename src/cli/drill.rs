@@ -65,14 +65,15 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
     })
 }
 
+/// For damage that the server has not been told of.
+pub(super) const VERIFY_ADVICE: &str =
+    "Run `holdfast backup verify TARGET` on the server, so that its next backup avoids the damaged files.";
+
 /// Tells the server of damage that was found without it, and says what follows.
 pub(super) fn report_damage(repository: &Repository) -> String {
     match repository.note_damage() {
         Ok(()) => "The damage is noted on the target: the server raises an alarm, and its next backup avoids the damaged files.".to_owned(),
-        Err(error) => format!(
-            "The damage cannot be noted on the target ({error}). Run `holdfast backup verify TARGET` on the server, so that its \
-             next backup avoids the damaged files."
-        ),
+        Err(error) => format!("The damage cannot be noted on the target ({error}). {VERIFY_ADVICE}"),
     }
 }
 

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use holdfast_backup::restore::{self, Moment, RestoreOptions};
 use holdfast_base::ops::datadir::DataDir;
+use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::entry::{Entry, Origin};
 use holdfast_replication::{Diagnosis, Loss, Place, Rebase};
 use holdfast_store::node::Execution;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::output::complain;
 use super::pair::confirmed;
-use super::restore::{From, Said, blocking, refused};
+use super::restore::{From, Said, blocking, failed_reading};
 use super::{CliError, Global, Output, as_owner};
 
 /// `holdfast log …`
@@ -211,7 +212,8 @@ fn fetch_snapshot(place: &Place, args: &MendArgs) -> Result<(), CliError> {
         };
         let fetched =
             restore::fetch_snapshot(&options, (place.cluster, place.origin.site), &|at| progress.say(at), cancel);
-        complain(&format!("The backup has the records up to {}.", fetched.map_err(|error| refused(&error))?));
+        let index = fetched.map_err(|error| failed_reading(&error, &options.repository, is_rehearsal(&place.data)))?;
+        complain(&format!("The backup has the records up to {index}."));
         Ok(())
     })
 }

@@ -23,6 +23,7 @@ use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
 use super::admin_client::AdminClient;
+use super::drill::{VERIFY_ADVICE, report_damage};
 use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
 use super::restore_purpose::{Answers, check_rehearsal, split_warning};
@@ -201,7 +202,8 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         let of_service = || is_of_service.then(|| Owner::other_than_root(Path::new(SERVICE_HOME))).flatten();
         let owner = Owner::other_than_root(&global.data).or_else(of_service);
         let choices = Choices { purpose, files_later: args.files_later.then_some(location) };
-        let report = restore::restore_for(&options, &choices, &tell, cancel).map_err(|e| refused(&e))?;
+        let report = restore::restore_for(&options, &choices, &tell, cancel)
+            .map_err(|e| failed_reading(&e, &options.repository, purpose == Some(Purpose::Rehearsal)))?;
         if let Some(owner) = owner {
             owner.give(&options.destination).map_err(CliError::failed)?;
         }
@@ -236,6 +238,15 @@ fn failed(code: &str, error: &dyn std::fmt::Display, hint: &str) -> CliError {
 /// A refusal with its code and what to do.
 pub(super) fn refused(error: &RestoreError) -> CliError {
     failed(error.code(), error, error.hint())
+}
+
+/// As [`refused`], and tells the server of damage. A rehearsal writes to no target.
+pub(super) fn failed_reading(error: &RestoreError, repository: &Repository, is_rehearsal: bool) -> CliError {
+    if !error.is_damage() {
+        return refused(error);
+    }
+    let advice = if is_rehearsal { VERIFY_ADVICE.to_owned() } else { report_damage(repository) };
+    failed(error.code(), error, &format!("{}. {advice}", error.hint()))
 }
 
 /// Progress lines with the speed so far.

@@ -12,7 +12,7 @@ use crate::support::server::free_port;
 use crate::support::{Api, Options, PASSWORD, Pair, PairOptions, Person, Server, until};
 
 /// As the set-up of the tests names it.
-const ORGANISATION: &str = "Tide & Sons";
+pub(super) const ORGANISATION: &str = "Tide & Sons";
 
 /// A server with a backup, and what was said after it.
 struct Used {
@@ -67,7 +67,7 @@ async fn texts(person: &Person, channel: &str) -> Vec<String> {
 }
 
 /// The job when it is over; the server has not started again yet.
-async fn ended(api: &Api) -> Value {
+pub(super) async fn ended(api: &Api) -> Value {
     until("the restore ends", async || {
         let job = api.get("/admin/restore/server").await.expect(200);
         (job["state"] != "running").then_some(job)
@@ -76,7 +76,7 @@ async fn ended(api: &Api) -> Value {
 }
 
 /// The owner, signed in anew on the server that came back: every session has ended.
-async fn back_again(server: &Server, owner: &Person) -> Person {
+pub(super) async fn back_again(server: &Server, owner: &Person) -> Person {
     until("the server has started again with what came back", async || {
         let answer = owner.api.try_get("/api/v1/me").await.ok()?;
         (answer.status == 401).then_some(())

@@ -3,6 +3,7 @@
 //! understand, another pair takes the place of one that is lost, and the backups of earlier versions restore.
 
 mod checklist;
+mod damage;
 mod doctor;
 mod files_later;
 mod first_run;

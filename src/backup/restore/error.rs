@@ -229,8 +229,14 @@ impl RestoreError {
         }
     }
 
+    /// Whether a stored part or file is missing or damaged.
+    #[must_use]
+    pub fn is_damage(&self) -> bool {
+        matches!(self, Self::PartMissing(_) | Self::PartLength { .. } | Self::PartDamaged { .. })
+    }
+
     /// Whether one stored file, such as an attachment, is missing or damaged.
-    pub(super) fn is_of_a_file(&self) -> bool {
+    pub(crate) fn is_of_a_file(&self) -> bool {
         matches!(self, Self::PartMissing(path) | Self::PartLength { path, .. } | Self::PartDamaged { path, .. } if path.starts_with("blobs/"))
     }
 

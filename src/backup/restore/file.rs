@@ -8,7 +8,6 @@ use holdfast_core::chat::contents::Content;
 use super::RestoreError;
 use super::fetch::decrypted;
 use crate::crypt::Identity;
-use crate::doubts::Doubts;
 use crate::limits::{BLOB_CHUNK_BYTES, RESTORE_SYNC_BYTES};
 use crate::manifest::blob_path;
 use crate::repository::Place;
@@ -39,20 +38,6 @@ pub(crate) fn fetch(
 
 /// The same from a known path. `passed` hears of each piece, in bytes.
 pub(super) fn read(
-    place: &dyn Place,
-    keys: &[Identity],
-    (path, content): (&str, Content),
-    store: Option<&BlobStore>,
-    passed: &dyn Fn(u64),
-) -> Result<(), RestoreError> {
-    copy_verified(place, keys, (path, content), store, passed).inspect_err(|error| {
-        if let Some(store) = store.filter(|_| error.is_of_a_file()) {
-            Doubts::beside(store).add_or_log(&BlobHash(content.hash));
-        }
-    })
-}
-
-fn copy_verified(
     place: &dyn Place,
     keys: &[Identity],
     (path, content): (&str, Content),

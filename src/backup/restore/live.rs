@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::access;
 use holdfast_core::chat::contents::Content;
 use holdfast_core::chat::restores;
@@ -25,9 +26,9 @@ use holdfast_store::node::Node;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
+use super::damage::{self, FileReader};
 use super::error::RestoreError;
 use super::fetch::{Source, Stage, Tell};
-use super::file;
 use super::open::Opened;
 use super::plan::{Catalogue, Moment};
 use super::renumber::Renumbered;
@@ -62,6 +63,13 @@ pub struct LiveOptions {
     pub blobs: BlobStore,
     /// Read and verify the files, but store none.
     pub dry_run: bool,
+}
+
+impl LiveOptions {
+    /// The node's data directory, which holds `blobs/uploads`.
+    fn data(&self) -> PathBuf {
+        self.blobs.uploads().ancestors().nth(2).map(Path::to_owned).unwrap_or_default()
+    }
 }
 
 /// What was found, and what became of it.
@@ -128,10 +136,12 @@ pub fn put_back(
     if access::stream(live.projection(), options.channel).is_err() {
         return Err(RestoreError::ChannelGone(options.channel));
     }
-    let checked = check(&source, options)?;
+    let data = options.data();
+    let note = |error: &RestoreError| damage::note_failure(error, &options.repository, is_rehearsal(&data));
+    let checked = check(&source, options).inspect_err(note)?;
     check_room(&options.scratch, checked.unpacked_bytes())?;
     let staging = Staging::begin(&place(&options.scratch))?;
-    let opened = build_and_open(&source, &checked, staging.dir())?;
+    let opened = build_and_open(&source, &checked, staging.dir()).inspect_err(note)?;
     let is_same_history = same_history(&opened, (live, options))?;
     source.enter(Stage::Placing)?;
     let mut report = LiveReport {
@@ -146,7 +156,9 @@ pub fn put_back(
     let (state, now_ms) = (opened.node.projection(), holdfast_base::clock::now_ms());
     let renumbered = (!is_same_history).then(|| Renumbered::new(state, live.projection(), now_ms)).transpose()?;
     let then: &dyn View = renumbered.as_ref().map_or(state, |renumbered| renumbered);
-    let mut work = Comparison { source: &source, then, live, options, put, report: &mut report, moved: HashMap::new() };
+    let files = FileReader::new(&options.repository, &options.keys, &checked.plan, &data);
+    let mut work =
+        Comparison { source: &source, files, then, live, options, put, report: &mut report, moved: HashMap::new() };
     work.conversation(options.channel)?;
     // A merge puts a lost direct message, group or thread into the one that the server has by then.
     for found in scan::by_id::<rows::Reference>(live.projection(), |id| Key::ChannelAlias(ChannelId(id))) {
@@ -187,6 +199,7 @@ fn same_history(opened: &Opened, (live, options): (&Node, &LiveOptions)) -> Resu
 /// Goes through a conversation as it was, and proposes what is to change. A dry run differs only in `put` and in not storing files.
 struct Comparison<'a, 'b> {
     source: &'a Source<'a>,
+    files: FileReader<'a>,
     then: &'a dyn View,
     live: &'a Node,
     options: &'a LiveOptions,
@@ -334,7 +347,7 @@ impl Comparison<'_, '_> {
             let store = (!options.dry_run).then_some(&options.blobs);
             let fetched = match options.blobs.has(&BlobHash(content.hash), content.bytes) {
                 true => Ok(()),
-                false => file::fetch(self.source.place, &options.keys, content, store),
+                false => self.files.fetch(content, store),
             };
             match fetched {
                 Ok(()) => files.push(file),

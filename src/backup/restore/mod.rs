@@ -4,6 +4,7 @@
 
 mod build;
 mod choose;
+mod damage;
 pub mod desk;
 mod error;
 mod estimate;
@@ -105,6 +106,12 @@ pub struct Choices {
     pub purpose: Option<Purpose>,
     /// Where the running server fetches the files. `None`: they are restored now.
     pub files_later: Option<later::Location>,
+}
+
+impl Choices {
+    fn is_rehearsal(&self) -> bool {
+        self.purpose == Some(Purpose::Rehearsal)
+    }
 }
 
 /// What came back.
@@ -340,8 +347,9 @@ fn build_and_place(
     let (opened, mut lists) = opened?;
     lists.fit_to(opened.node.projection()).map_err(RestoreError::state)?;
 
-    if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock) {
+    if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock).filter(|files| !files.is_empty()) {
         checked.blobs.retain(|blob| !skipped.contains(&blob.hash));
+        damage::note_on_target(&options.repository, choices.is_rehearsal());
         Doubts::of(staging.dir()).add(&*skipped).map_err(RestoreError::io("write into", staging.dir()))?;
     }
     if let Some(blobs) = left_out {
@@ -349,9 +357,8 @@ fn build_and_place(
     }
     let counted = open::count(opened.node.projection()).map_err(|e| RestoreError::Start(e.to_string()))?;
     let counts = Counts { blobs: checked.blobs.len() as u64, blob_bytes: sum(&checked.blobs), ..counted };
-    let plan = &checked.plan;
+    let (plan, by) = (&checked.plan, options.in_use.as_ref().map(|in_use| in_use.by.clone()));
     let mut report = report_of(&opened, plan, counts);
-    let by = options.in_use.as_ref().map(|in_use| in_use.by.clone());
     (report.files_missing, report.missing_names) = missing_files(&opened, &checked.blobs)?;
     // A server that is in use keeps its own certificates.
     let machine = Machine::at(replaced, plan);

@@ -31,7 +31,7 @@ fn unrepaired(survey: &Survey) -> Vec<(u64, String)> {
     let noted =
         survey.contents.damage_noted_ms.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
     found
-        .chain(noted.map(|at_ms| (at_ms, "a verification or a drill without the server has failed".to_owned())))
+        .chain(noted.map(|at_ms| (at_ms, "a restore, or a check without the server, has found damage".to_owned())))
         .collect()
 }
 

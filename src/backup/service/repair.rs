@@ -1,10 +1,12 @@
 //! Fetching files that this node has lost from the backup targets.
 
+use holdfast_base::blobs::BlobHash;
 use holdfast_core::chat::contents::Content;
 use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look};
 use crate::crypt::{Identity, read_identities};
+use crate::doubts::Doubts;
 use crate::restore::{RestoreError, file};
 
 impl BackupService {
@@ -44,6 +46,9 @@ impl BackupService {
                     return false;
                 };
                 is_reachable = !matches!(error, RestoreError::Target(_)) || repository.names().is_ok();
+                if error.is_of_a_file() {
+                    Doubts::of(&options.data).add_or_log(&BlobHash(content.hash));
+                }
                 match error {
                     RestoreError::PartMissing(_) => note(&"no backup has the file"),
                     other => note(&other),

@@ -31,7 +31,7 @@ use crate::limits::{
 };
 use crate::manifest::encrypted_blob_path;
 use crate::repository::Repository;
-use crate::restore::{RestoreError, file};
+use crate::restore::{RestoreError, damage, file};
 use crate::target::{self, Patience};
 
 const RECHECK: Duration = Duration::from_secs(RESTORE_RECHECK_SECONDS);
@@ -280,10 +280,7 @@ impl Fetcher {
         if is_first {
             tracing::error!(%error, blob = %hash, "a file is missing or damaged in the backup");
             Doubts::of(&self.parts.data).add_or_log(hash);
-            // This tells the other nodes, if the target can be written.
-            if !restore_purpose::is_rehearsal(&self.parts.data) {
-                drop(round.repository.note_damage());
-            }
+            damage::note_on_target(&round.repository, restore_purpose::is_rehearsal(&self.parts.data));
         }
         if let Some(entry) = self.pending.0.state.lock().entries.get_mut(hash) {
             (entry.is_running, entry.requested, entry.failed) = (false, None, Some(Instant::now()));

@@ -2,11 +2,13 @@
 
 use std::path::Path;
 
+use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::retention::manifest::Manifest;
 use holdfast_core::view::View;
 
 use super::history::{Contents, History};
 use super::{BackupSource, Job, MergeReason, Result, other_installation};
+use crate::restore::damage::{self, FileReader};
 use crate::restore::fetch::Source;
 use crate::restore::renumber::Renumbered;
 use crate::restore::{Moment, Plan, RestoreError, build_and_open, check, check_room};
@@ -14,21 +16,22 @@ use crate::retention_list::{self, RetentionList};
 use crate::{BackupError, limits};
 
 pub(super) fn merge(job: &mut Job<'_>, backup: &BackupSource, scratch: &Path) -> Result<()> {
-    let place = backup.repository.place();
-    let mut source = Source::new(place, &backup.keys, (job.tell, job.cancel));
+    let data = &job.options.data;
+    let note = |error: &RestoreError| damage::note_failure(error, &backup.repository, is_rehearsal(data));
+    let mut source = Source::new(backup.repository.place(), &backup.keys, (job.tell, job.cancel));
     // Only the files of lost messages are needed, and those are fetched one by one.
     source.skipped = Some(parking_lot::Mutex::default());
-    let mut checked = check(&source, (&Moment::Backup(backup.name.clone()), Some(&backup.signer)))?;
+    let mut checked = check(&source, (&Moment::Backup(backup.name.clone()), Some(&backup.signer))).inspect_err(note)?;
     if checked.plan.base().cluster != data_encoding::HEXLOWER.encode(&job.options.cluster) {
         return Err(other_installation());
     }
     checked.leave_out_files(&source);
     check_room(scratch, checked.unpacked_bytes())?;
-    let opened = build_and_open(&source, &checked, scratch)?;
+    let opened = build_and_open(&source, &checked, scratch).inspect_err(note)?;
     let later = later_removals(job, backup, (&checked.plan, opened.node.projection()))?;
-    let contents = Contents::Repository(place, &backup.keys);
+    let files = FileReader::new(&backup.repository, &backup.keys, &checked.plan, data);
     let state = Renumbered::new(opened.node.projection(), job.live.projection(), holdfast_base::clock::now_ms())?;
-    job.merge_history(&History::new(&state, contents, &later, job.live.projection())?)
+    job.merge_history(&History::new(&state, Contents::Repository(&files), &later, job.live.projection())?)
 }
 
 /// The erasures and floors that followed the backup. All kept lists count, because the newest may be the running server's.

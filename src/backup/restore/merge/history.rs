@@ -21,15 +21,14 @@ use holdfast_core::view::{View, ViewError, ViewExt as _};
 
 use super::policies::Policies;
 use super::{Job, Result};
-use crate::crypt::Identity;
-use crate::repository::Place;
+use crate::restore::RestoreError;
+use crate::restore::damage::FileReader;
 use crate::restore::renumber::Renumbered;
-use crate::restore::{RestoreError, file};
 
 /// Where the contents of a history's files are.
 #[derive(Clone, Copy)]
 pub(super) enum Contents<'a> {
-    Repository(&'a dyn Place, &'a [Identity]),
+    Repository(&'a FileReader<'a>),
     /// Each is laid out as `blobs/` is.
     Directories(&'a [PathBuf]),
 }
@@ -146,7 +145,7 @@ impl<'a> History<'a> {
             return Ok(*known);
         }
         let is_read = match self.contents {
-            Contents::Repository(place, keys) => match file::fetch(place, keys, content, store) {
+            Contents::Repository(files) => match files.fetch(content, store) {
                 // A target that does not answer, or a full disk, says nothing about this file.
                 Err(error @ (RestoreError::Target(_) | RestoreError::Start(_))) => return Err(error),
                 fetched => fetched.is_ok(),

@@ -1,0 +1,195 @@
+//! Whoever finds damage while reading a backup passes it on, so that the next backup does not depend on it.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use super::in_use::{ORGANISATION, back_again, ended};
+use super::restore;
+use crate::support::backup::back_up_on;
+use crate::support::files::{send_file, stored_at};
+use crate::support::people::log_in;
+use crate::support::server::free_port;
+use crate::support::{Command, Options, PASSWORD, Person, Server};
+
+const CONTENT: &str = "the contract";
+
+/// A server whose target `disk` has a backup with one file.
+struct BackedUp {
+    server: Server,
+    owner: Person,
+    channel: String,
+    message: Value,
+    backup: String,
+    /// A time at which the message is in the backup.
+    then: String,
+    place: tempfile::TempDir,
+}
+
+impl BackedUp {
+    async fn new() -> Self {
+        let mut options = Options::plain();
+        // It keeps its port when it starts again.
+        options.site.port = free_port();
+        let (server, owner) = Server::start_set_up(options).await;
+        let (place, channel) = (tempfile::tempdir().unwrap(), owner.channel("public", &[]).await);
+        let message = send_file(&owner, &channel, "contract.txt", CONTENT.as_bytes()).await;
+        std::fs::create_dir(place.path().join("disk")).unwrap();
+        owner.add_backup_target(&place.path().join("disk")).await;
+        let backup = back_up_on(&owner.api, "disk", true).await["outcome"]["backup"].as_str().unwrap().to_owned();
+        Self { server, owner, channel, message, backup, then: jiff::Timestamp::now().to_string(), place }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.place.path().join(name)
+    }
+
+    fn copy(&self) -> PathBuf {
+        stored_at(&self.path("disk"), &self.message)
+    }
+
+    fn damage_copy(&self) {
+        std::fs::write(self.copy(), CONTENT.to_uppercase()).unwrap();
+    }
+
+    fn is_noted(&self) -> bool {
+        self.path("disk/damaged.txt").exists()
+    }
+
+    async fn delete_file(&self) {
+        self.owner.change(&self.message, None).await;
+        self.owner.api.post("/admin/files/removal", json!({"ids": []})).await.expect(200);
+        assert!(!stored_at(self.server.data(), &self.message).exists());
+    }
+
+    fn message_restore(&self) -> Command {
+        let arguments = ["restore", "--live", "--json", "--target", "disk", "--channel", &self.channel];
+        self.server.command(&arguments).argument("--to-time").argument(&self.then)
+    }
+
+    fn merge(&self) -> Command {
+        self.server.command(&["merge", "--json", "--target", "disk", "--backup", &self.backup])
+    }
+
+    async fn restart(&mut self) {
+        self.server.restart().await;
+        let answer = log_in(&self.server.api(), &self.owner.username, PASSWORD).await.expect(200);
+        self.owner = Person::from_answer(&self.server.api(), &answer);
+    }
+
+    /// Sends the file again, and checks that the next backup restores.
+    async fn assert_next_backup_restores(mut self) {
+        send_file(&self.owner, &self.channel, "again.txt", CONTENT.as_bytes()).await;
+        back_up_on(&self.owner.api, "disk", false).await;
+        let drill = Command::new(&["drill", "--json", "--from", self.path("disk").to_str().unwrap()]).run().await;
+        assert_eq!((&drill.json()["good"], &drill.json()["counts"]["blobs"]), (&json!(true), &json!(1)), "{drill:?}");
+        self.server.stop().await;
+    }
+}
+
+/// Changes a byte in each snapshot part below `dir`.
+fn damage_snapshots(dir: &Path) {
+    for path in std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()) {
+        if path.is_dir() {
+            damage_snapshots(&path);
+        } else {
+            let mut bytes = std::fs::read(&path).unwrap();
+            *bytes.last_mut().unwrap() ^= 1;
+            std::fs::write(&path, bytes).unwrap();
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_dry_run_of_a_message_restore_notes_a_damaged_or_missing_copy() {
+    for is_missing in [false, true] {
+        let backed_up = BackedUp::new().await;
+        backed_up.delete_file().await;
+        match is_missing {
+            true => std::fs::remove_file(backed_up.copy()).unwrap(),
+            false => backed_up.damage_copy(),
+        }
+        let dry_run = backed_up.message_restore().argument("--dry-run").run().await;
+        assert!(dry_run.stdout.contains("file_missing") && backed_up.is_noted(), "{dry_run:?}");
+        backed_up.assert_next_backup_restores().await;
+    }
+}
+
+#[tokio::test]
+async fn a_file_that_the_backup_never_had_is_not_noted_as_damage() {
+    let mut backed_up = BackedUp::new().await;
+    backed_up.server.stop().await;
+    std::fs::remove_file(stored_at(backed_up.server.data(), &backed_up.message)).unwrap();
+    std::fs::remove_dir_all(backed_up.path("disk")).unwrap();
+    crate::support::backup::back_up(backed_up.server.data(), &backed_up.path("other")).await;
+    backed_up.restart().await;
+    backed_up.delete_file().await;
+    let other = backed_up.path("other");
+    let arguments = ["restore", "--live", "--json", "--from", other.to_str().unwrap(), "--channel", &backed_up.channel];
+    let signer = restore(&other, &backed_up.path("unused")).argument("--dry-run").run().await;
+    let signer: Value = serde_json::from_str(&signer.stdout).unwrap();
+    let command =
+        backed_up.server.command(&arguments).argument("--signer").argument(signer["signer"].as_str().unwrap());
+    let restored = command.argument("--to-time").argument(&jiff::Timestamp::now().to_string()).run().await;
+    assert!(restored.stdout.contains("file_missing") && !other.join("damaged.txt").exists(), "{restored:?}");
+    backed_up.server.stop().await;
+}
+
+#[tokio::test]
+async fn a_message_restore_or_a_merge_that_fails_on_damage_notes_it() {
+    for command in [BackedUp::message_restore, BackedUp::merge] {
+        let backed_up = BackedUp::new().await;
+        damage_snapshots(&backed_up.path("disk/snapshots"));
+        let failed = command(&backed_up).run().await;
+        assert!(failed.expect(1).stderr.contains("part_damaged"), "{failed:?}");
+        backed_up.assert_next_backup_restores().await;
+    }
+}
+
+#[tokio::test]
+async fn a_restore_that_fails_on_damage_notes_it_unless_it_is_a_rehearsal() {
+    let backed_up = BackedUp::new().await;
+    backed_up.damage_copy();
+    for (purpose, advice, is_noted) in
+        [("--rehearsal", "holdfast backup verify", false), ("--replace-original", "noted on the target", true)]
+    {
+        let failed = restore(&backed_up.path("disk"), &backed_up.path("restored")).argument(purpose).run().await;
+        assert!(failed.expect(1).stderr.contains(advice) && backed_up.is_noted() == is_noted, "{failed:?}");
+    }
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
+async fn a_restore_of_a_server_in_use_that_fails_on_damage_notes_it() {
+    let backed_up = BackedUp::new().await;
+    backed_up.damage_copy();
+    let asked = json!({"target": "disk", "organisation": ORGANISATION});
+    backed_up.owner.api.post("/admin/restore/server", asked).await.expect(202);
+    assert_eq!(ended(&backed_up.owner.api).await["failure"]["code"], "part_damaged");
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_from_another_target_keeps_the_damage_that_a_repair_has_found() {
+    for is_in_use in [true, false] {
+        let mut backed_up = BackedUp::new().await;
+        let (other, data) = (backed_up.path("other"), backed_up.server.data().to_owned());
+        std::fs::create_dir(&other).unwrap();
+        let target = json!({"place": {"kind": "directory", "path": other}});
+        backed_up.owner.api.put("/admin/backups/targets/other", target).await.expect(200);
+        back_up_on(&backed_up.owner.api, "other", true).await;
+        backed_up.damage_copy();
+        std::fs::remove_file(stored_at(&data, &backed_up.message)).unwrap();
+        backed_up.server.command(&["files", "check"]).run().await.expect(0);
+        if is_in_use {
+            let asked = json!({"target": "other", "organisation": ORGANISATION});
+            backed_up.owner.api.post("/admin/restore/server", asked).await.expect(202);
+            backed_up.owner = back_again(&backed_up.server, &backed_up.owner).await;
+        } else {
+            backed_up.server.stop().await;
+            restore(&other, &data).argument("--force").argument("--replace-original").run().await.expect(0);
+            backed_up.restart().await;
+        }
+        backed_up.assert_next_backup_restores().await;
+    }
+}
