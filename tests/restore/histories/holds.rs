@@ -62,8 +62,12 @@ async fn after_a_rollback_nothing_expires_before_the_hold_is_back_and_no_export_
     until("the hold is back", async || run(&office.server, "hold").await.contains("Case").then_some(())).await;
     let owner = office.sign_in(&office.server).await;
     assert_eq!(texts(&owner, &office.channel).await, ["first"]);
-    let export = crate::api::discovery::Counsel::new().await.obtain(&office.server, &owner, &[]).await;
-    assert!(export.records("coverage")[0]["complete_from_ms"].as_u64() >= Some(returned_ms));
+    let counsel = crate::api::discovery::Counsel::new().await;
+    // It is null until the retention job has seen that every target was compared.
+    let claimed =
+        async || counsel.obtain(&office.server, &owner, &[]).await.records("coverage")[0]["complete_from_ms"].as_u64();
+    let complete_from_ms = until("an export is called complete", claimed).await;
+    assert!(complete_from_ms >= returned_ms, "{complete_from_ms} is before {returned_ms}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
