@@ -7,9 +7,9 @@
 pub(crate) mod blob_list;
 mod clock;
 pub mod crypt;
-mod doubts;
 pub mod drill;
 mod error;
+mod findings;
 pub mod job;
 pub mod limits;
 pub mod manifest;

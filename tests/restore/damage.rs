@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use super::in_use::{ORGANISATION, back_again, ended};
 use super::restore;
-use crate::support::backup::back_up_on;
+use crate::support::backup::{back_up, back_up_on};
 use crate::support::files::{send_file, stored_at};
 use crate::support::people::log_in;
 use crate::support::server::free_port;
-use crate::support::{Command, Options, PASSWORD, Person, Server};
+use crate::support::{Command, Finished, Options, PASSWORD, Person, Server};
 
 const CONTENT: &str = "the contract";
 
@@ -54,6 +54,17 @@ impl BackedUp {
 
     fn is_noted(&self) -> bool {
         self.path("disk/damaged.txt").exists()
+    }
+
+    /// Unlike permissions, this stops root too.
+    fn refuse_notes(&self) {
+        std::fs::create_dir_all(self.path("disk/damaged.txt/in the way")).unwrap();
+    }
+
+    /// Loses the server's file, and has it repaired from the targets.
+    async fn repair(&self) -> Finished {
+        std::fs::remove_file(stored_at(self.server.data(), &self.message)).unwrap();
+        self.server.command(&["files", "check"]).run().await
     }
 
     async fn delete_file(&self) {
@@ -121,7 +132,7 @@ async fn a_file_that_the_backup_never_had_is_not_noted_as_damage() {
     backed_up.server.stop().await;
     std::fs::remove_file(stored_at(backed_up.server.data(), &backed_up.message)).unwrap();
     std::fs::remove_dir_all(backed_up.path("disk")).unwrap();
-    crate::support::backup::back_up(backed_up.server.data(), &backed_up.path("other")).await;
+    back_up(backed_up.server.data(), &backed_up.path("other")).await;
     backed_up.restart().await;
     backed_up.delete_file().await;
     let other = backed_up.path("other");
@@ -169,8 +180,39 @@ async fn a_restore_of_a_server_in_use_that_fails_on_damage_notes_it() {
     backed_up.assert_next_backup_restores().await;
 }
 
+#[tokio::test]
+async fn a_repair_notes_damage_until_a_backup_has_avoided_it() {
+    let backed_up = BackedUp::new().await;
+    backed_up.damage_copy();
+    backed_up.repair().await.expect(1);
+    assert!(backed_up.is_noted());
+    backed_up.owner.say(&backed_up.channel, "later").await;
+    back_up_on(&backed_up.owner.api, "disk", false).await;
+    std::fs::remove_file(backed_up.path("disk/damaged.txt")).unwrap();
+    backed_up.server.command(&["files", "check"]).run().await.expect(1);
+    assert!(!backed_up.is_noted());
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
+async fn unreported_damage_stays_with_its_disk_when_disks_are_rotated() {
+    let backed_up = BackedUp::new().await;
+    let (disk, away) = (backed_up.path("disk"), backed_up.path("away"));
+    backed_up.damage_copy();
+    backed_up.refuse_notes();
+    backed_up.repair().await.expect(1);
+    std::fs::rename(&disk, &away).unwrap();
+    std::fs::remove_dir_all(away.join("damaged.txt")).unwrap();
+    std::fs::create_dir(&disk).unwrap();
+    send_file(&backed_up.owner, &backed_up.channel, "found.txt", CONTENT.as_bytes()).await;
+    back_up_on(&backed_up.owner.api, "disk", false).await;
+    std::fs::remove_dir_all(&disk).unwrap();
+    std::fs::rename(&away, &disk).unwrap();
+    backed_up.assert_next_backup_restores().await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restore_from_another_target_keeps_the_damage_that_a_repair_has_found() {
+async fn a_restore_from_another_target_keeps_unreported_damage() {
     for is_in_use in [true, false] {
         let mut backed_up = BackedUp::new().await;
         let (other, data) = (backed_up.path("other"), backed_up.server.data().to_owned());
@@ -179,8 +221,9 @@ async fn a_restore_from_another_target_keeps_the_damage_that_a_repair_has_found(
         backed_up.owner.api.put("/admin/backups/targets/other", target).await.expect(200);
         back_up_on(&backed_up.owner.api, "other", true).await;
         backed_up.damage_copy();
-        std::fs::remove_file(stored_at(&data, &backed_up.message)).unwrap();
-        backed_up.server.command(&["files", "check"]).run().await.expect(0);
+        backed_up.refuse_notes();
+        backed_up.repair().await.expect(0);
+        std::fs::rename(backed_up.path("disk"), backed_up.path("away")).unwrap();
         if is_in_use {
             let asked = json!({"target": "other", "organisation": ORGANISATION});
             backed_up.owner.api.post("/admin/restore/server", asked).await.expect(202);
@@ -190,6 +233,8 @@ async fn a_restore_from_another_target_keeps_the_damage_that_a_repair_has_found(
             restore(&other, &data).argument("--force").argument("--replace-original").run().await.expect(0);
             backed_up.restart().await;
         }
+        std::fs::remove_dir_all(backed_up.path("away/damaged.txt")).unwrap();
+        std::fs::rename(backed_up.path("away"), backed_up.path("disk")).unwrap();
         backed_up.assert_next_backup_restores().await;
     }
 }

@@ -3,18 +3,14 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use holdfast_base::blobs::BlobHash;
 use holdfast_base::workers;
 use serde::{Deserialize, Serialize};
 
-use super::Job;
-use super::plan::Known;
 use crate::error::BackupError;
 use crate::limits::BACKUP_WORKERS_MAX;
 use crate::manifest::BlobLine;
-use crate::meter::{Meter, Watch};
-use crate::repository::survey::Survey;
-use crate::repository::{Cache, Repository};
+use crate::meter::Meter;
+use crate::repository::Repository;
 use crate::target::TargetError;
 
 const FILE: &str = "damage.json";
@@ -52,17 +48,6 @@ impl Damage {
         // If it stays, the next backup verifies the target once more.
         drop(std::fs::remove_file(scratch.join(FILE)));
     }
-}
-
-/// Reads the copies of these files that `job` could reuse, and returns the paths of the damaged ones.
-pub(crate) fn damaged_copies(
-    (repository, survey): (&Repository, &Survey),
-    (job, scratch): (&Job, &Path),
-    hashes: &HashSet<BlobHash>,
-    watch: Watch<'_>,
-) -> Result<Vec<String>, BackupError> {
-    let known = Known::load(repository, &Cache::open(scratch)?, (&survey.contents.listed, &[], &[]), job.keys(), None)?;
-    read_copies(repository, &known.copies(hashes), &Meter::new(watch))
 }
 
 /// Reads stored files, and returns the paths of those that are missing or not as their lists say.

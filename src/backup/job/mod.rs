@@ -49,7 +49,7 @@ use journal::Journal;
 use plan::{Files, Known, Plan, Wanted};
 use send::Sender;
 
-pub(crate) use damage::{Damage, damaged_copies};
+pub(crate) use damage::Damage;
 
 pub(crate) use notes::Notes;
 

@@ -129,11 +129,6 @@ impl<'a> Known<'a> {
         doubted
     }
 
-    /// The stored copies of these files, with their paths.
-    pub(super) fn copies(&self, hashes: &HashSet<BlobHash>) -> Vec<(String, BlobLine)> {
-        hashes.iter().filter_map(|hash| Some((self.blob_path(hash), self.blobs.get(hash)?.clone()))).collect()
-    }
-
     /// Notes stored parts and files that must not be reused.
     pub(super) fn add_damaged(
         &mut self,

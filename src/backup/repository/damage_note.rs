@@ -10,7 +10,7 @@ const FILE: &str = "damaged.txt";
 const BYTES_MAX: usize = 64;
 
 impl Repository {
-    /// Notes that a verification, a drill or a restore has found damage, so that the server's next backup reuses no damaged file.
+    /// Notes that a reader of the backups has found damage, so that the server's next backup reuses no damaged file.
     ///
     /// # Errors
     /// [`TargetError`] if the target cannot be written.

@@ -15,7 +15,7 @@ use super::plan::Plan;
 use crate::blob_list::{ListedBlob, read_blob_list};
 use crate::crypt::{CryptError, Identity, decrypt};
 use crate::limits;
-use crate::manifest::{Part, PartKind, encrypted_blob_path, recipients_tag, top_folder};
+use crate::manifest::{Manifest, Part, PartKind, encrypted_blob_path, recipients_tag, top_folder};
 use crate::repository::Place;
 
 /// How far a restore is.
@@ -301,9 +301,12 @@ impl WantedBlob {
 ///
 /// # Errors
 /// [`RestoreError`], naming the list.
-pub(super) fn blobs(source: &Source<'_>, plan: &Plan) -> Result<Vec<WantedBlob>, RestoreError> {
+pub(super) fn blobs<'a>(
+    source: &Source<'_>,
+    chain: impl IntoIterator<Item = &'a Manifest>,
+) -> Result<Vec<WantedBlob>, RestoreError> {
     let mut found = BTreeMap::new();
-    for manifest in &plan.chain {
+    for manifest in chain {
         let tag: Option<Arc<str>> = recipients_tag(&manifest.recipients).map(Into::into);
         for list in manifest.parts.iter().filter(|part| part.kind == PartKind::BlobList) {
             let mut wrong = None;

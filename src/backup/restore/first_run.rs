@@ -13,8 +13,8 @@ use tokio_util::sync::CancellationToken;
 use super::desk::{JobState, RestoreDesk, RestoreJob};
 use super::in_use::{ASIDE, NOTE, OURS, read_note};
 use super::stage::Staging;
-use super::{Choices, RestoreError, RestoreOptions, RestoreReport, damage};
-use crate::doubts::Doubts;
+use super::{Choices, RestoreError, RestoreOptions, RestoreReport};
+use crate::findings::Findings;
 use crate::limits::{RESTORE_LINGER_MS, RESTORE_RESUME_SECONDS_MAX};
 
 /// Where it is built, in the data directory: the parent may not be ours to write to.
@@ -107,8 +107,13 @@ impl FirstRun {
         let placed = self.placed.clone();
         let runtime = tokio::runtime::Handle::current();
         self.desk.begin((false, cancel), move |tell, cancel| {
-            let report = super::restore_for(&options, &choices, tell, cancel)
-                .inspect_err(|error| damage::note_failure(error, &options.repository, choices.is_rehearsal()))?;
+            let report = super::restore_for(&options, &choices, tell, cancel).inspect_err(|error| {
+                if error.is_damage()
+                    && let Some(root) = options.destination.parent()
+                {
+                    Findings::of(root).report(&options.repository, choices.is_rehearsal());
+                }
+            })?;
             // The page that waits for it should see the end before the connection goes.
             let patience = std::time::Duration::from_millis(RESTORE_LINGER_MS);
             runtime.spawn(async move {
@@ -171,7 +176,7 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
     step()?;
     create_private_dir(&aside).map_err(io("create", &aside))?;
     if !built.join(CLEARED).exists() {
-        Doubts::of(&built).inherit(root);
+        Findings::of(&built).inherit(root);
         clear(root, (&aside, in_use), step)?;
         step()?;
         write_private(&built.join(CLEARED), b"").map_err(io("write into", &built))?;

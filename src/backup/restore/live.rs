@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
-use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::access;
 use holdfast_core::chat::contents::Content;
 use holdfast_core::chat::restores;
@@ -137,7 +136,7 @@ pub fn put_back(
         return Err(RestoreError::ChannelGone(options.channel));
     }
     let data = options.data();
-    let note = |error: &RestoreError| damage::note_failure(error, &options.repository, is_rehearsal(&data));
+    let note = |error: &RestoreError| damage::report_failure(error, &options.repository, &data);
     let checked = check(&source, options).inspect_err(note)?;
     check_room(&options.scratch, checked.unpacked_bytes())?;
     let staging = Staging::begin(&place(&options.scratch))?;

@@ -4,7 +4,7 @@
 
 mod build;
 mod choose;
-mod damage;
+pub(crate) mod damage;
 pub mod desk;
 mod error;
 mod estimate;
@@ -56,7 +56,7 @@ pub use purpose::Purpose;
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
-use crate::doubts::Doubts;
+use crate::findings::Findings;
 use fetch::{Source, WantedBlob};
 use in_use::InUse;
 use machine::Machine;
@@ -218,7 +218,7 @@ pub(crate) fn check(source: &Source<'_>, (moment, signer): (&Moment, Option<&str
     let plan = Catalogue::list(source.place, signer)?.within(source.history, None).plan(moment)?;
     // The lists first, without the blobs in them: what is shortened must not be read.
     fetch::compare_lengths(source, &plan, &[])?;
-    let blobs = fetch::blobs(source, &plan)?;
+    let blobs = fetch::blobs(source, &plan.chain)?;
     let bytes = fetch::compare_lengths(source, &plan, &blobs)?;
     try_keys(source, &plan)?;
     // The lists are read already.
@@ -349,8 +349,7 @@ fn build_and_place(
 
     if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock).filter(|files| !files.is_empty()) {
         checked.blobs.retain(|blob| !skipped.contains(&blob.hash));
-        damage::note_on_target(&options.repository, choices.is_rehearsal());
-        Doubts::of(staging.dir()).add(&*skipped).map_err(RestoreError::io("write into", staging.dir()))?;
+        Findings::of(staging.dir()).report(&options.repository, choices.is_rehearsal());
     }
     if let Some(blobs) = left_out {
         checked.blobs = later::referenced(opened.node.projection(), &blobs)?;
@@ -522,7 +521,7 @@ fn check_for_preview(source: &Source<'_>, options: &RestoreOptions) -> Result<Ch
     let plan =
         Catalogue::list(source.place, options.signer.as_deref())?.within(source.history, None).plan(&options.moment)?;
     fetch::compare_lengths(source, &plan, &[])?;
-    let blobs = fetch::blobs(source, &plan)?;
+    let blobs = fetch::blobs(source, &plan.chain)?;
     let bytes = fetch::compare_lengths(source, &plan, &blobs)?;
     if !options.keys.is_empty() {
         try_keys(source, &plan)?;

@@ -1,50 +1,70 @@
 //! What follows when a verification or a drill finds damage: every node learns of it, the next backup avoids it, and the backups that stay
 //! damaged stay an alarm.
 
+use std::collections::BTreeMap;
+use std::error::Error;
 use std::path::Path;
 
-use holdfast_base::blobs::BlobHash;
 use holdfast_base::clock::now_ms;
-use holdfast_core::chat::contents;
 
+use super::BackupService;
 use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
 use super::work::{Ended, Work};
-use crate::doubts::Doubts;
-use crate::job::{self, Damage, Job};
+use crate::findings::Findings;
+use crate::job::Damage;
 use crate::repository::Repository;
 use crate::repository::markers::Statement;
 use crate::repository::survey::{Survey, Verdict};
 use crate::{BackupError, Watch};
 
+/// All that is known of damage that was not found by the server's own verification or drill.
+const FOUND_ELSEWHERE: &str = "a repair, a restore or a check without the server has found damage";
+
 fn is_repaired(survey: &Survey, at_ms: u64) -> bool {
     survey.contents.statements().iter().any(|(_, statement)| **statement == Statement::Repaired { at_ms })
 }
 
-/// The damage that the target's markers and its note report, with the time at which each was found.
-fn unrepaired(survey: &Survey) -> Vec<(u64, String)> {
+/// The damage that the target's markers, its note and this node's findings report, by the time at which each was found.
+fn unrepaired(survey: &Survey, data: &Path) -> BTreeMap<u64, String> {
     let own = survey.contents.statements().into_iter().filter(|(cluster, _)| *cluster == survey.server.cluster);
     let found = own.filter_map(|(_, statement)| match statement {
         Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    let noted =
-        survey.contents.damage_noted_ms.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
-    found
-        .chain(noted.map(|at_ms| (at_ms, "a restore, or a check without the server, has found damage".to_owned())))
-        .collect()
+    let unreported = Findings::of(data).about(&survey.contents.listed).into_iter().map(|finding| finding.at_ms);
+    let noted = unreported.chain(survey.contents.damage_noted_ms);
+    let noted = noted.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
+    noted.map(|at_ms| (at_ms, FOUND_ELSEWHERE.to_owned())).chain(found).collect()
 }
 
 /// Learns what other nodes have found or repaired, and what was found on a disk before it was away.
-pub(super) fn follow_markers(survey: &Survey, scratch: &Path) {
+pub(super) fn follow_markers(survey: &Survey, scratch: &Path, data: &Path) {
     let known = Damage::read(scratch);
     let is_new = |at_ms: u64| known.as_ref().is_none_or(|known| known.is_avoided && known.at_ms < at_ms);
-    match unrepaired(survey).into_iter().max() {
+    match unrepaired(survey, data).pop_last() {
         Some((at_ms, text)) if is_new(at_ms) => {
             Damage { text, is_from_verify: true, at_ms, ..Damage::default() }.write(scratch);
         }
         None if known.as_ref().is_some_and(|known| is_repaired(survey, known.at_ms)) => Damage::clear(scratch),
         _ => {}
+    }
+}
+
+impl BackupService {
+    /// Tells the other nodes of the damage that was found while this target could not be written.
+    pub(super) fn pass_on_findings(&self, repository: &Repository, survey: &Survey) -> Result<(), Box<dyn Error>> {
+        let findings = Findings::of(&self.0.options.data);
+        for finding in findings.about(&survey.contents.listed).iter().filter(|_| survey.require_owner().is_ok()) {
+            let damaged = Statement::Damaged { at_ms: finding.at_ms, text: FOUND_ELSEWHERE.to_owned() };
+            // Only once a survey shows the marker: the job that follows works from this one.
+            if survey.contents.statements().iter().any(|(_, statement)| **statement == damaged) {
+                findings.forget(finding)?;
+            } else if !self.is_rehearsal() {
+                self.mark(repository, survey, damaged)?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -72,27 +92,6 @@ impl Work<'_> {
         self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
     }
 
-    /// Before a backup: reads this target's copies of the doubted files, and records damage as a verification does.
-    pub(super) fn check_doubts(&self, repository: &Repository, job: &Job, watch: Watch<'_>) -> Result<(), BackupError> {
-        let (doubts, target) = (Doubts::of(&self.options.data), self.target.name.as_str());
-        let io = || BackupError::io("update the doubted files in", &self.options.data);
-        let hashes = doubts.unchecked(target).map_err(io())?;
-        // Known damage has the whole target read anyway.
-        if !hashes.is_empty() && Damage::read(&self.scratch).is_none_or(|damage| damage.is_avoided) {
-            let damaged = job::damaged_copies((repository, self.survey), (job, &self.scratch), &hashes, watch)?;
-            if let Some(path) = damaged.first() {
-                self.note_damage(repository, format!("{path} is damaged or missing"), true);
-            }
-        }
-        hashes.iter().try_for_each(|hash| doubts.mark_checked(hash, target)).map_err(io())?;
-        let targets = Vec::from_iter(self.settings.targets.iter().map(|target| target.name.as_str()));
-        let is_missing = |hash: &BlobHash| match contents::referenced(self.options.node.projection(), &hash.0) {
-            Ok(content) => content.is_some_and(|content| !self.options.blobs.has(hash, content.bytes)),
-            Err(_) => true,
-        };
-        doubts.forget_settled(&targets, is_missing).map_err(io())
-    }
-
     fn tell_other_nodes(&self, repository: &Repository, statement: Statement) {
         if self.service.is_rehearsal() || self.survey.require_owner().is_err() {
             return;
@@ -103,7 +102,7 @@ impl Work<'_> {
     }
 
     fn mark_repaired(&self, repository: &Repository) {
-        for (at_ms, _) in unrepaired(self.survey) {
+        for at_ms in unrepaired(self.survey, &self.options.data).into_keys() {
             self.tell_other_nodes(repository, Statement::Repaired { at_ms });
         }
         // The alarms are judged from what was read last.

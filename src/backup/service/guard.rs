@@ -63,7 +63,10 @@ impl BackupService {
     pub(super) fn observe(&self, target: &BackupTarget, repository: &Repository, survey: &Survey) -> Inventory {
         let scratch = self.scratch(&target.name);
         survey.remember(&scratch, None);
-        damage::follow_markers(survey, &scratch);
+        damage::follow_markers(survey, &scratch, &self.0.options.data);
+        if let Err(error) = self.pass_on_findings(repository, survey) {
+            tracing::warn!(%error, target = target.name, "cannot tell the other nodes about a damaged backup");
+        }
         if let Err(error) = self.protect(repository, survey) {
             tracing::warn!(%error, target = target.name, "cannot pin a last copy, or mark this server as the replacement");
         }

@@ -1,13 +1,17 @@
 //! Fetching files that this node has lost from the backup targets.
 
+use std::collections::BTreeSet;
+
 use holdfast_base::blobs::BlobHash;
 use holdfast_core::chat::contents::Content;
 use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look};
 use crate::crypt::{Identity, read_identities};
-use crate::doubts::Doubts;
-use crate::restore::{RestoreError, file};
+use crate::findings::Findings;
+use crate::repository::Repository;
+use crate::repository::survey::Verdict;
+use crate::restore::{RestoreError, damage, file};
 
 impl BackupService {
     /// Fetches contents from the enabled targets into the blob store, and takes those out of `missing`. Encrypted backups are opened with
@@ -32,7 +36,7 @@ impl BackupService {
                     continue;
                 }
             };
-            let mut is_reachable = true;
+            let (mut is_reachable, mut unreadable) = (true, Vec::new());
             missing.retain(|content| {
                 if !is_reachable || cancel.is_cancelled() || !options.node.accepting() {
                     return true;
@@ -46,16 +50,31 @@ impl BackupService {
                     return false;
                 };
                 is_reachable = !matches!(error, RestoreError::Target(_)) || repository.names().is_ok();
-                if error.is_of_a_file() {
-                    Doubts::of(&options.data).add_or_log(&BlobHash(content.hash));
-                }
+                unreadable.extend(error.is_of_a_file().then_some(BlobHash(content.hash)));
                 match error {
                     RestoreError::PartMissing(_) => note(&"no backup has the file"),
                     other => note(&other),
                 }
                 true
             });
+            if !unreadable.is_empty() && self.may_reuse(&target.name, &repository, &unreadable) {
+                Findings::of(&options.data).report(&repository, self.is_rehearsal());
+            }
         }
         reason.filter(|_| !missing.is_empty())
+    }
+
+    /// Whether the next backup could reuse one of these copies unread, as it does with the files of the newest. A backup that has
+    /// avoided a copy no longer lists it, so the repeated repair of a lost file reports it no more.
+    fn may_reuse(&self, target: &str, repository: &Repository, copies: &[BlobHash]) -> bool {
+        let contents = repository.clone().with_memory(self.memory(target).fork()).contents(None);
+        let Some(survey) = contents.ok().and_then(|contents| self.survey(target, contents).ok()) else { return true };
+        let is_ours = |verdict: &Verdict| !matches!(verdict, Verdict::Foreign | Verdict::Unreadable);
+        let newest = [survey.with(Verdict::Own).next_back(), survey.verdicts.iter().rposition(is_ours)];
+        BTreeSet::from_iter(newest.into_iter().flatten()).into_iter().any(|at| {
+            let chain = survey.contents.chain(&survey.contents.listed[at].name).ok();
+            let listed = chain.and_then(|chain| damage::listed_files(repository, chain));
+            listed.is_none_or(|listed| copies.iter().any(|hash| listed.contains(hash)))
+        })
     }
 }

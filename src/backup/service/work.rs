@@ -120,7 +120,6 @@ impl Work<'_> {
         }
         let source = self.source(Arc::new(signer));
         let mut job = job::Job { kind: BackupKind::Incremental, recipients };
-        self.check_doubts(repository, &job, watch)?;
         let is_damaged = self.find_damage(repository, watch)?;
         if full || is_damaged || self.has_failed_drill() {
             job.kind = BackupKind::Full;

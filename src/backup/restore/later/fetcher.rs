@@ -25,13 +25,13 @@ use super::queue::TICK;
 use super::{FILE, PendingFiles, Stored, pin};
 use crate::Pace;
 use crate::crypt::Identity;
-use crate::doubts::Doubts;
+use crate::findings::Findings;
 use crate::limits::{
     BACKUP_NICE, RESTORE_FILE_WORKERS, RESTORE_FILES_SPARE_BYTES, RESTORE_RECHECK_SECONDS, RESTORE_RETRY_SECONDS,
 };
 use crate::manifest::encrypted_blob_path;
 use crate::repository::Repository;
-use crate::restore::{RestoreError, damage, file};
+use crate::restore::{RestoreError, file};
 use crate::target::{self, Patience};
 
 const RECHECK: Duration = Duration::from_secs(RESTORE_RECHECK_SECONDS);
@@ -279,8 +279,7 @@ impl Fetcher {
         let is_first = self.pending.0.state.lock().entries.get(hash).is_some_and(|entry| entry.failed.is_none());
         if is_first {
             tracing::error!(%error, blob = %hash, "a file is missing or damaged in the backup");
-            Doubts::of(&self.parts.data).add_or_log(hash);
-            damage::note_on_target(&round.repository, restore_purpose::is_rehearsal(&self.parts.data));
+            Findings::of(&self.parts.data).report(&round.repository, restore_purpose::is_rehearsal(&self.parts.data));
         }
         if let Some(entry) = self.pending.0.state.lock().entries.get_mut(hash) {
             (entry.is_running, entry.requested, entry.failed) = (false, None, Some(Instant::now()));

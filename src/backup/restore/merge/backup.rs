@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::retention::manifest::Manifest;
 use holdfast_core::view::View;
 
@@ -17,7 +16,7 @@ use crate::{BackupError, limits};
 
 pub(super) fn merge(job: &mut Job<'_>, backup: &BackupSource, scratch: &Path) -> Result<()> {
     let data = &job.options.data;
-    let note = |error: &RestoreError| damage::note_failure(error, &backup.repository, is_rehearsal(data));
+    let note = |error: &RestoreError| damage::report_failure(error, &backup.repository, data);
     let mut source = Source::new(backup.repository.place(), &backup.keys, (job.tell, job.cancel));
     // Only the files of lost messages are needed, and those are fetched one by one.
     source.skipped = Some(parking_lot::Mutex::default());
