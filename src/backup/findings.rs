@@ -42,7 +42,8 @@ impl Findings {
         }
     }
 
-    fn keep(&self, repository: &Repository) -> Result<(), Box<dyn Error>> {
+    /// Records damage in a repository here.
+    pub(crate) fn keep(&self, repository: &Repository) -> Result<(), Box<dyn Error>> {
         let newest = repository.newest(1)?.pop().ok_or("the target has no backups")?;
         Ok(scratch::write(&self.0, &name_of(&newest), &now_ms())?)
     }

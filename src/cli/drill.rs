@@ -6,6 +6,7 @@ use clap::Args;
 use holdfast_backup::drill::{self, DrillOptions, DrillReport, LiveComparison};
 use holdfast_backup::repository::Repository;
 use holdfast_backup::restore::Progress;
+use holdfast_backup::target::TargetError;
 use holdfast_base::ops::durable_file::write_private;
 
 use super::restore::{From, Said, blocking, refused, time};
@@ -71,7 +72,12 @@ pub(super) const VERIFY_ADVICE: &str =
 
 /// Tells the server of damage that was found without it, and says what follows.
 pub(super) fn report_damage(repository: &Repository) -> String {
-    match repository.note_damage() {
+    damage_advice(repository.note_damage())
+}
+
+/// What follows from the attempt to note damage on the target.
+pub(super) fn damage_advice(noted: Result<(), TargetError>) -> String {
+    match noted {
         Ok(()) => "The damage is noted on the target: the server raises an alarm, and its next backup avoids the damaged files.".to_owned(),
         Err(error) => format!("The damage cannot be noted on the target ({error}). {VERIFY_ADVICE}"),
     }

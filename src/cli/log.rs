@@ -212,7 +212,7 @@ fn fetch_snapshot(place: &Place, args: &MendArgs) -> Result<(), CliError> {
         };
         let fetched =
             restore::fetch_snapshot(&options, (place.cluster, place.origin.site), &|at| progress.say(at), cancel);
-        let index = fetched.map_err(|error| failed_reading(&error, &options.repository, is_rehearsal(&place.data)))?;
+        let index = fetched.map_err(|error| failed_reading(&error, &options, is_rehearsal(&place.data)))?;
         complain(&format!("The backup has the records up to {index}."));
         Ok(())
     })

@@ -23,7 +23,7 @@ use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
 use super::admin_client::AdminClient;
-use super::drill::{VERIFY_ADVICE, report_damage};
+use super::drill::{VERIFY_ADVICE, damage_advice};
 use super::output::Progress;
 use super::repository::{Place, TARGET_FILE_HELP, text_of};
 use super::restore_purpose::{Answers, check_rehearsal, split_warning};
@@ -203,7 +203,7 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         let owner = Owner::other_than_root(&global.data).or_else(of_service);
         let choices = Choices { purpose, files_later: args.files_later.then_some(location) };
         let report = restore::restore_for(&options, &choices, &tell, cancel)
-            .map_err(|e| failed_reading(&e, &options.repository, purpose == Some(Purpose::Rehearsal)))?;
+            .map_err(|e| failed_reading(&e, &options, purpose == Some(Purpose::Rehearsal)))?;
         if let Some(owner) = owner {
             owner.give(&options.destination).map_err(CliError::failed)?;
         }
@@ -241,11 +241,18 @@ pub(super) fn refused(error: &RestoreError) -> CliError {
 }
 
 /// As [`refused`], and tells the server of damage. A rehearsal writes to no target.
-pub(super) fn failed_reading(error: &RestoreError, repository: &Repository, is_rehearsal: bool) -> CliError {
+pub(super) fn failed_reading(error: &RestoreError, options: &RestoreOptions, is_rehearsal: bool) -> CliError {
     if !error.is_damage() {
         return refused(error);
     }
-    let advice = if is_rehearsal { VERIFY_ADVICE.to_owned() } else { report_damage(repository) };
+    let advice = match (!is_rehearsal).then(|| options.repository.note_damage()) {
+        None => VERIFY_ADVICE.to_owned(),
+        Some(Err(_)) if super::as_owner(&options.destination).is_ok() && restore::record_damage(options) => {
+            "The target cannot be written, so the damage is recorded in the data directory for its next backup."
+                .to_owned()
+        }
+        Some(noted) => damage_advice(noted),
+    };
     failed(error.code(), error, &format!("{}. {advice}", error.hint()))
 }
 

@@ -171,6 +171,20 @@ async fn a_restore_that_fails_on_damage_notes_it_unless_it_is_a_rehearsal() {
 }
 
 #[tokio::test]
+async fn a_restore_that_cannot_note_damage_records_it_in_the_data_that_it_was_to_replace() {
+    let mut backed_up = BackedUp::new().await;
+    backed_up.server.stop().await;
+    backed_up.damage_copy();
+    backed_up.refuse_notes();
+    let command = restore(&backed_up.path("disk"), backed_up.server.data());
+    let failed = command.argument("--force").argument("--replace-original").run().await;
+    assert!(failed.expect(1).stderr.contains("recorded in the data directory"), "{failed:?}");
+    std::fs::remove_dir_all(backed_up.path("disk/damaged.txt")).unwrap();
+    backed_up.restart().await;
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
 async fn a_restore_of_a_server_in_use_that_fails_on_damage_notes_it() {
     let backed_up = BackedUp::new().await;
     backed_up.damage_copy();

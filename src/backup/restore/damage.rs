@@ -10,7 +10,8 @@ use holdfast_core::chat::contents::Content;
 use tokio_util::sync::CancellationToken;
 
 use super::fetch::{self, Source};
-use super::{Plan, RestoreError, file};
+use super::first_run::IDENTITY;
+use super::{Plan, RestoreError, RestoreOptions, file};
 use crate::crypt::Identity;
 use crate::findings::Findings;
 use crate::manifest::Manifest;
@@ -21,6 +22,14 @@ pub(super) fn report_failure(error: &RestoreError, repository: &Repository, data
     if error.is_damage() {
         Findings::of(data).report(repository, is_rehearsal(data));
     }
+}
+
+/// After a restore has failed on damage that cannot be noted on the target: records it in the data directory that was to be replaced.
+/// The caller acts as its owner. Returns whether there is one, and it has the record.
+#[must_use]
+pub fn record_damage(options: &RestoreOptions) -> bool {
+    let data = &options.destination;
+    data.join(IDENTITY).exists() && Findings::of(data).keep(&options.repository).is_ok()
 }
 
 /// The files of the backup with this chain of manifests. `None` if its lists cannot be read.

@@ -44,6 +44,7 @@ use holdfast_core::chat::contents::{self, Content};
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
+pub use damage::record_damage;
 pub use error::RestoreError;
 pub use estimate::RestoreEstimate;
 pub(crate) use fetch::Tell;
