@@ -1,29 +1,31 @@
 //! Damage that a repair, a restore or a merge has found. It is noted on the target, where every node sees it.
 //!
-//! If the target cannot be written, the finding stays in the data directory until it can. It is named after the target's newest backup,
-//! which identifies the disk however the target is renamed or rotated.
+//! If the target cannot be written, the finding is kept in the data directory, and the other nodes fetch it. It is named after the target's
+//! newest backup and applies to every disk that has this backup. It is never removed, because one of them may be away: each disk's own
+//! markers say that it has been dealt with there.
 
+use std::cmp::Reverse;
 use std::error::Error;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use holdfast_base::clock::now_ms;
-use holdfast_base::ops::durable_file::remove_durably;
+use serde::{Deserialize, Serialize};
 
 use crate::repository::{Listed, Repository};
 use crate::scratch;
 
-/// The findings of a data directory that no target has taken yet.
+/// The findings of a data directory that could not be noted on a target.
 pub(crate) struct Findings(PathBuf);
 
 /// One of them.
+#[derive(Serialize, Deserialize)]
 pub(crate) struct Finding {
     name: String,
     /// When the damage was found.
     pub(crate) at_ms: u64,
 }
 
-/// Two targets may have backups of the same name.
 fn name_of(backup: &Listed) -> String {
     format!("{}-{}", backup.name, backup.manifest.as_ref().map_or(0, |manifest| manifest.finished_ms))
 }
@@ -64,14 +66,26 @@ impl Findings {
         all.unwrap_or_default().into_iter().filter(is_here).collect()
     }
 
-    pub(crate) fn forget(&self, finding: &Finding) -> io::Result<()> {
-        remove_durably(&self.0.join(&finding.name))
+    /// The newest `count`, for another node.
+    pub(crate) fn newest(&self, count: usize) -> Vec<Finding> {
+        let mut all = self.all().unwrap_or_default();
+        all.sort_unstable_by_key(|finding| Reverse(finding.at_ms));
+        all.truncate(count);
+        all
+    }
+
+    /// Adds those that are new here.
+    pub(crate) fn add(&self, findings: &[Finding]) -> io::Result<()> {
+        let is_new = |one: &&Finding| {
+            one.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+                && scratch::read::<u64>(&self.0, &one.name).is_none_or(|known_ms| known_ms < one.at_ms)
+        };
+        findings.iter().filter(is_new).try_for_each(|one| scratch::write(&self.0, &one.name, &one.at_ms))
     }
 
     /// Adds those of the data directory that this one replaces. That one may be unreadable, which must not stop a restore.
     pub(crate) fn inherit(&self, replaced: &Path) {
-        let copy = |all: Vec<Finding>| all.iter().try_for_each(|one| scratch::write(&self.0, &one.name, &one.at_ms));
-        if let Err(error) = Self::of(replaced).all().and_then(copy) {
+        if let Err(error) = Self::of(replaced).all().and_then(|all| self.add(&all)) {
             tracing::error!(%error, "cannot keep the unreported damage of a backup: run `holdfast backup verify`");
         }
     }

@@ -8,9 +8,10 @@ use super::in_use::{ORGANISATION, back_again, ended};
 use super::restore;
 use crate::support::backup::{back_up, back_up_on};
 use crate::support::files::{send_file, stored_at};
+use crate::support::pair::other;
 use crate::support::people::log_in;
 use crate::support::server::free_port;
-use crate::support::{Command, Finished, Options, PASSWORD, Person, Server};
+use crate::support::{Command, Finished, Options, PASSWORD, Pair, PairOptions, Person, Server, until};
 
 const CONTENT: &str = "the contract";
 
@@ -56,11 +57,6 @@ impl BackedUp {
         self.path("disk/damaged.txt").exists()
     }
 
-    /// Unlike permissions, this stops root too.
-    fn refuse_notes(&self) {
-        std::fs::create_dir_all(self.path("disk/damaged.txt/in the way")).unwrap();
-    }
-
     /// Loses the server's file, and has it repaired from the targets.
     async fn repair(&self) -> Finished {
         std::fs::remove_file(stored_at(self.server.data(), &self.message)).unwrap();
@@ -96,6 +92,11 @@ impl BackedUp {
         assert_eq!((&drill.json()["good"], &drill.json()["counts"]["blobs"]), (&json!(true), &json!(1)), "{drill:?}");
         self.server.stop().await;
     }
+}
+
+/// Unlike permissions, this stops root too.
+fn refuse_notes(repository: &Path) {
+    std::fs::create_dir_all(repository.join("damaged.txt/in the way")).unwrap();
 }
 
 /// Changes a byte in each snapshot part below `dir`.
@@ -175,7 +176,7 @@ async fn a_restore_that_cannot_note_damage_records_it_in_the_data_that_it_was_to
     let mut backed_up = BackedUp::new().await;
     backed_up.server.stop().await;
     backed_up.damage_copy();
-    backed_up.refuse_notes();
+    refuse_notes(&backed_up.path("disk"));
     let command = restore(&backed_up.path("disk"), backed_up.server.data());
     let failed = command.argument("--force").argument("--replace-original").run().await;
     assert!(failed.expect(1).stderr.contains("recorded in the data directory"), "{failed:?}");
@@ -211,16 +212,20 @@ async fn a_repair_notes_damage_until_a_backup_has_avoided_it() {
 #[tokio::test]
 async fn unreported_damage_stays_with_its_disk_when_disks_are_rotated() {
     let backed_up = BackedUp::new().await;
-    let (disk, away) = (backed_up.path("disk"), backed_up.path("away"));
+    let [disk, away, clone] = ["disk", "away", "clone"].map(|name| backed_up.path(name));
+    // The second disk began as a copy, so it has the same backups.
+    assert!(std::process::Command::new("cp").arg("-a").args([&disk, &clone]).status().unwrap().success());
     backed_up.damage_copy();
-    backed_up.refuse_notes();
+    refuse_notes(&backed_up.path("disk"));
     backed_up.repair().await.expect(1);
     std::fs::rename(&disk, &away).unwrap();
     std::fs::remove_dir_all(away.join("damaged.txt")).unwrap();
-    std::fs::create_dir(&disk).unwrap();
+    std::fs::rename(&clone, &disk).unwrap();
     send_file(&backed_up.owner, &backed_up.channel, "found.txt", CONTENT.as_bytes()).await;
     back_up_on(&backed_up.owner.api, "disk", false).await;
     std::fs::remove_dir_all(&disk).unwrap();
+    // Only the data directory may tell of the damage.
+    drop(std::fs::remove_dir_all(away.join("markers")));
     std::fs::rename(&away, &disk).unwrap();
     backed_up.assert_next_backup_restores().await;
 }
@@ -235,7 +240,7 @@ async fn a_restore_from_another_target_keeps_unreported_damage() {
         backed_up.owner.api.put("/admin/backups/targets/other", target).await.expect(200);
         back_up_on(&backed_up.owner.api, "other", true).await;
         backed_up.damage_copy();
-        backed_up.refuse_notes();
+        refuse_notes(&backed_up.path("disk"));
         backed_up.repair().await.expect(0);
         std::fs::rename(backed_up.path("disk"), backed_up.path("away")).unwrap();
         if is_in_use {
@@ -251,4 +256,39 @@ async fn a_restore_from_another_target_keeps_unreported_damage() {
         std::fs::rename(backed_up.path("away"), backed_up.path("disk")).unwrap();
         backed_up.assert_next_backup_restores().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_standby_learns_of_unreported_damage_before_its_backup() {
+    let pair = Pair::start(PairOptions::default()).await;
+    let active = pair.protected().await;
+    let (owner, standby) = (pair.person(active, &pair.owner), &pair.nodes[other(active)]);
+    let (disk, channel) = (tempfile::tempdir().unwrap(), owner.channel("public", &[]).await);
+    send_file(&owner, &channel, "contract.txt", CONTENT.as_bytes()).await;
+    owner.add_backup_target(disk.path()).await;
+    let backup = back_up_on(&owner.api, "disk", true).await["outcome"]["backup"].as_str().unwrap().to_owned();
+    damage_snapshots(&disk.path().join("snapshots"));
+    refuse_notes(disk.path());
+    pair.nodes[active].command(&["merge", "--target", "disk", "--backup", &backup]).run().await.expect(1);
+    std::fs::remove_dir_all(disk.path().join("damaged.txt")).unwrap();
+    standby.command(&["backup", "now", "disk"]).run().await.expect(0);
+    assert_eq!(std::fs::read_dir(standby.data().join("backup/unreported-damage")).unwrap().count(), 1);
+    Command::new(&["drill", "--from", disk.path().to_str().unwrap()]).run().await.expect(0);
+}
+
+#[tokio::test]
+async fn the_alarm_ends_when_a_restore_is_confirmed_after_its_first_backup() {
+    let mut backed_up = BackedUp::new().await;
+    backed_up.server.stop().await;
+    backed_up.damage_copy();
+    let command = restore(&backed_up.path("disk"), backed_up.server.data());
+    command.argument("--force").argument("--skip-damaged-files").run().await.expect(0);
+    backed_up.restart().await;
+    let owner = &backed_up.owner;
+    back_up_on(&owner.api, "disk", false).await;
+    until("the alarm", async || owner.finding("backup_damaged").await).await;
+    backed_up.server.command(&["backup", "confirm-replacement"]).run().await.expect(0);
+    back_up_on(&owner.api, "disk", true).await;
+    until("the alarm ends", async || owner.finding("backup_damaged").await.is_none().then_some(())).await;
+    backed_up.server.stop().await;
 }

@@ -2,15 +2,14 @@
 //! damaged stay an alarm.
 
 use std::collections::BTreeMap;
-use std::error::Error;
 use std::path::Path;
 
 use holdfast_base::clock::now_ms;
 
-use super::BackupService;
 use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
 use super::work::{Ended, Work};
+use super::{BackupService, ServiceError};
 use crate::findings::Findings;
 use crate::job::Damage;
 use crate::repository::Repository;
@@ -52,15 +51,12 @@ pub(super) fn follow_markers(survey: &Survey, scratch: &Path, data: &Path) {
 }
 
 impl BackupService {
-    /// Tells the other nodes of the damage that was found while this target could not be written.
-    pub(super) fn pass_on_findings(&self, repository: &Repository, survey: &Survey) -> Result<(), Box<dyn Error>> {
-        let findings = Findings::of(&self.0.options.data);
-        for finding in findings.about(&survey.contents.listed).iter().filter(|_| survey.require_owner().is_ok()) {
+    /// Marks the damage that was found while this target could not be written.
+    pub(super) fn pass_on_findings(&self, repository: &Repository, survey: &Survey) -> Result<(), ServiceError> {
+        for finding in Findings::of(&self.0.options.data).about(&survey.contents.listed) {
             let damaged = Statement::Damaged { at_ms: finding.at_ms, text: FOUND_ELSEWHERE.to_owned() };
-            // Only once a survey shows the marker: the job that follows works from this one.
-            if survey.contents.statements().iter().any(|(_, statement)| **statement == damaged) {
-                findings.forget(finding)?;
-            } else if !self.is_rehearsal() {
+            let is_marked = survey.contents.statements().iter().any(|(_, statement)| **statement == damaged);
+            if !is_marked && !self.is_rehearsal() && survey.require_owner().is_ok() {
                 self.mark(repository, survey, damaged)?;
             }
         }
@@ -111,9 +107,11 @@ impl Work<'_> {
 
     /// Before a backup: lists all damage for the run, if some was found, and says whether the newest backup is affected.
     pub(super) fn find_damage(&self, repository: &Repository, watch: Watch<'_>) -> Result<bool, BackupError> {
-        let Some(damage) = Damage::read(&self.scratch).filter(|damage| !damage.is_avoided) else { return Ok(false) };
+        // Once a restore is confirmed, the damage that it has only avoided can be settled.
+        let is_open = |damage: &Damage| !damage.is_avoided || !self.target.append_only && !self.survey.is_unconfirmed();
+        let Some(damage) = Damage::read(&self.scratch).filter(is_open) else { return Ok(false) };
         let report = repository.verify(None, watch)?;
-        Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), ..damage }
+        Damage { paths: report.findings.iter().map(|found| found.path.clone()).collect(), is_avoided: false, ..damage }
             .write(&self.scratch);
         let newest = self.survey.with(Verdict::Own).next_back().map(|at| &self.survey.contents.listed[at].name);
         Ok(newest.is_some_and(|newest| !report.good.contains(newest)))
