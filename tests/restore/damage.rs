@@ -259,7 +259,7 @@ async fn a_restore_from_another_target_keeps_unreported_damage() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_standby_learns_of_unreported_damage_before_its_backup() {
+async fn a_standby_learns_of_unreported_damage_and_its_backup_ends_the_alarm() {
     let pair = Pair::start(PairOptions::default()).await;
     let active = pair.protected().await;
     let (owner, standby) = (pair.person(active, &pair.owner), &pair.nodes[other(active)]);
@@ -268,12 +268,19 @@ async fn a_standby_learns_of_unreported_damage_before_its_backup() {
     owner.add_backup_target(disk.path()).await;
     let backup = back_up_on(&owner.api, "disk", true).await["outcome"]["backup"].as_str().unwrap().to_owned();
     damage_snapshots(&disk.path().join("snapshots"));
+    let merge = || pair.nodes[active].command(&["merge", "--target", "disk", "--backup", &backup]);
+    let has_alarm = async || owner.api.get("/admin/backups").await.text().contains("backup_damaged");
+    merge().run().await.expect(1);
+    until("the alarm", async || has_alarm().await.then_some(())).await;
+    // The second finding replaces the first.
+    std::fs::remove_file(disk.path().join("damaged.txt")).unwrap();
     refuse_notes(disk.path());
-    pair.nodes[active].command(&["merge", "--target", "disk", "--backup", &backup]).run().await.expect(1);
+    merge().run().await.expect(1);
     std::fs::remove_dir_all(disk.path().join("damaged.txt")).unwrap();
     standby.command(&["backup", "now", "disk"]).run().await.expect(0);
     assert_eq!(std::fs::read_dir(standby.data().join("backup/unreported-damage")).unwrap().count(), 1);
     Command::new(&["drill", "--from", disk.path().to_str().unwrap()]).run().await.expect(0);
+    until("the alarm ends", async || (!has_alarm().await).then_some(())).await;
 }
 
 #[tokio::test]

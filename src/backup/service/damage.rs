@@ -24,6 +24,13 @@ fn is_repaired(survey: &Survey, at_ms: u64) -> bool {
     survey.contents.statements().iter().any(|(_, statement)| **statement == Statement::Repaired { at_ms })
 }
 
+/// A later finding takes the place of an earlier one in the target's note, so its repair counts for both.
+fn is_settled(survey: &Survey, damage: &Damage) -> bool {
+    let is_later = |statement: &Statement| matches!(statement, Statement::Repaired { at_ms } if *at_ms > damage.at_ms);
+    is_repaired(survey, damage.at_ms)
+        || damage.text == FOUND_ELSEWHERE && survey.contents.statements().iter().any(|(_, one)| is_later(one))
+}
+
 /// The damage that the target's markers, its note and this node's findings report, by the time at which each was found.
 fn unrepaired(survey: &Survey, data: &Path) -> BTreeMap<u64, String> {
     let own = survey.contents.statements().into_iter().filter(|(cluster, _)| *cluster == survey.server.cluster);
@@ -45,7 +52,7 @@ pub(super) fn follow_markers(survey: &Survey, scratch: &Path, data: &Path) {
         Some((at_ms, text)) if is_new(at_ms) => {
             Damage { text, is_from_verify: true, at_ms, ..Damage::default() }.write(scratch);
         }
-        None if known.as_ref().is_some_and(|known| is_repaired(survey, known.at_ms)) => Damage::clear(scratch),
+        None if known.as_ref().is_some_and(|known| is_settled(survey, known)) => Damage::clear(scratch),
         _ => {}
     }
 }
