@@ -76,8 +76,6 @@ pub const BACKUP_JOBS_WAITING_MAX: usize = 32;
 pub const BACKUP_JOBS_FILE_BYTES_MAX: u64 = 4 << 20;
 /// Bytes of a job's findings that the other data node is told: a hundred jobs fit into one message.
 pub const BACKUP_JOB_TOLD_BYTES_MAX: usize = 4 << 10;
-/// Findings of unreported damage that the other nodes are told, the newest first.
-pub(crate) const BACKUP_FINDINGS_TOLD_MAX: usize = 16;
 /// Messages that a restore names as incomplete; it counts all.
 pub const RESTORE_PROBLEMS_MAX: usize = 100;
 /// The largest window of a zstd part that is unpacked, as a power of two: 128 MiB, what `zstd -d` takes without being asked.

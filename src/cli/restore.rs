@@ -248,7 +248,8 @@ pub(super) fn failed_reading(error: &RestoreError, options: &RestoreOptions, is_
     let advice = match (!is_rehearsal).then(|| options.repository.note_damage()) {
         None => VERIFY_ADVICE.to_owned(),
         Some(Err(_)) if super::as_owner(&options.destination).is_ok() && restore::record_damage(options) => {
-            "The target cannot be written, so the damage is recorded in the data directory for its next backup."
+            "The target cannot be written, so the damage is recorded in the data directory for its next backup. If another node \
+             makes the backups meanwhile, run `holdfast backup verify TARGET` there."
                 .to_owned()
         }
         Some(noted) => damage_advice(noted),

@@ -105,8 +105,8 @@ impl Exchange {
 
 impl Group {
     /// The response to another data node's request; `None`: it is for the HTTP routes.
-    pub(crate) async fn answer_node(&self, from: Member, path: &str) -> Option<Vec<u8>> {
-        let exchange = &self.context.exchange;
+    pub(crate) async fn answer_node(&self, from: Member, question: &Question) -> Option<Vec<u8>> {
+        let (exchange, path) = (&self.context.exchange, question.target.as_str());
         match path {
             REPORT_PATH => {
                 self.update_policies(Vec::new()).await;
@@ -127,6 +127,9 @@ impl Group {
                 .ok()
             }
             crate::merging::MERGING_PATH => serde_json::to_vec(&self.has_tail()).ok(),
+            crate::findings::FINDINGS_PATH => {
+                serde_json::to_vec(&self.merge_findings(serde_json::from_slice(&question.post.1).ok()?).await).ok()
+            }
             RECOVERED_PATH => {
                 exchange.note_rivals(vec![from]);
                 Some(Vec::new())
@@ -142,7 +145,12 @@ impl Group {
 
     /// `None`: the node does not respond, or its version does not know the request.
     pub(crate) async fn ask_node<T: DeserializeOwned>(&self, member: Member, path: &str) -> Option<T> {
-        let asking = Box::pin(self.ask(member, Question::of_node(path.to_owned())));
+        self.put_to_node(member, Question::of_node(path.to_owned())).await
+    }
+
+    /// The same for a request with a body.
+    pub(crate) async fn put_to_node<T: DeserializeOwned>(&self, member: Member, question: Question) -> Option<T> {
+        let asking = Box::pin(self.ask(member, question));
         let answer = timeout(Duration::from_millis(PEER_SURVEY_MS_MAX), asking).await.ok()?.ok()?;
         serde_json::from_slice(&answer.body).ok().filter(|_| answer.status == 200)
     }
@@ -186,7 +194,7 @@ impl Group {
         self.context.exchange.virtual_ip.configure(config);
         loop {
             let (reached, due) = (self.reached_peers(), Instant::now() + Duration::from_millis(NODE_EXCHANGE_MS));
-            self.exchange_reports().await;
+            tokio::join!(self.exchange_reports(), self.exchange_findings(reached.clone(), true));
             if self.other_data().is_some() {
                 // So that it is known when that node fails before anybody has asked for the status.
                 self.status_with_tail().await;

@@ -9,7 +9,7 @@
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
 //! | `bootstrap`, `rejoin`, `fork`, `quarantine`, `salvage` | a new standby; a diverged tail |
 //! | `files`, `uploads`, `copies` | files and uploads on both data nodes |
-//! | `exchange`, `policy`, `invitations`, `addresses` | what nodes keep and compare outside the log |
+//! | `exchange`, `policy`, `invitations`, `addresses`, `findings` | what nodes keep and compare outside the log |
 //!
 //! Must never decide who is active or what may be acknowledged: that is `core::failover`. Whatever a peer sends is
 //! bounded before it is allocated, and is never trusted to be well-formed.
@@ -34,6 +34,7 @@ mod exchange;
 mod face;
 mod file_slices;
 mod files;
+mod findings;
 mod follower;
 mod fork;
 mod former;
@@ -106,6 +107,7 @@ pub fn number_list(nodes: &[u16]) -> String {
 }
 
 pub use face::Face;
+pub use findings::{Finding, Findings};
 pub use hooks::Hooks;
 pub use jobs::{OtherJobs, TellJobs};
 pub use mending::{Loss, has_lost_identity, has_other_node, is_repair_pending, restore_identity};

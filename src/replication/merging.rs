@@ -51,7 +51,12 @@ impl Group {
     pub(super) async fn status_with_tail(&self) -> Option<Status> {
         let status = self.driver().status().await?;
         let Some(none) = self.awaited_answer(&status) else { return Some(status) };
-        if let Some(has_tail) = self.ask_node::<bool>(none.peer, MERGING_PATH).await {
+        // A node that was away gets what was found meanwhile before the pair is called protected.
+        let (has_tail, ()) = tokio::join!(
+            self.ask_node::<bool>(none.peer, MERGING_PATH),
+            self.exchange_findings(vec![none.peer], false)
+        );
+        if let Some(has_tail) = has_tail {
             *self.context.exchange.peer_tail.0.lock() = Some(Answer { has_tail, ..none });
         }
         self.driver().status().await

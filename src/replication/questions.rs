@@ -57,7 +57,7 @@ pub(super) async fn serve(group: &Group, from: Member, link: Link) -> Result<(),
     };
     let (answer, answered) = oneshot::channel();
     let is_data_node = group.peers().contains(&from);
-    if is_data_node && let Some(body) = group.answer_node(from, &question.target).await {
+    if is_data_node && let Some(body) = group.answer_node(from, &question).await {
         drop(answer.send(Answer { status: 200, headers: Vec::new(), body: body.into() }));
     } else {
         // Not before this node serves people, nor while it ends.

@@ -133,7 +133,7 @@ impl Service {
             started_with,
             figures: told.figures,
             restores: RestoreDesk::default(),
-            first_run: FirstRun::at(&data),
+            first_run: FirstRun::at(&data).in_group(app.group.clone()),
             join_gate: holdfast_admin::joining::JoinGate::default(),
             data: data.clone(),
             cluster,

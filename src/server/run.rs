@@ -113,6 +113,7 @@ async fn end_wanted(app: &AdminState, shutdown: &CancellationToken) -> Ended {
 fn restore_files(app: &AdminState) -> std::io::Result<()> {
     app.file_check.pending().spawn(FetcherParts {
         node: app.node.clone(),
+        group: app.group.clone(),
         blobs: app.files.blobs().clone(),
         data: app.data.to_path_buf(),
         disk: app.disk.clone(),

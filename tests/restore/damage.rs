@@ -8,10 +8,9 @@ use super::in_use::{ORGANISATION, back_again, ended};
 use super::restore;
 use crate::support::backup::{back_up, back_up_on};
 use crate::support::files::{send_file, stored_at};
-use crate::support::pair::other;
 use crate::support::people::log_in;
 use crate::support::server::free_port;
-use crate::support::{Command, Finished, Options, PASSWORD, Pair, PairOptions, Person, Server, until};
+use crate::support::{Command, Finished, Options, PASSWORD, Person, Server, until};
 
 const CONTENT: &str = "the contract";
 
@@ -95,12 +94,12 @@ impl BackedUp {
 }
 
 /// Unlike permissions, this stops root too.
-fn refuse_notes(repository: &Path) {
+pub(super) fn refuse_notes(repository: &Path) {
     std::fs::create_dir_all(repository.join("damaged.txt/in the way")).unwrap();
 }
 
 /// Changes a byte in each snapshot part below `dir`.
-fn damage_snapshots(dir: &Path) {
+pub(super) fn damage_snapshots(dir: &Path) {
     for path in std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()) {
         if path.is_dir() {
             damage_snapshots(&path);
@@ -256,31 +255,6 @@ async fn a_restore_from_another_target_keeps_unreported_damage() {
         std::fs::rename(backed_up.path("away"), backed_up.path("disk")).unwrap();
         backed_up.assert_next_backup_restores().await;
     }
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_standby_learns_of_unreported_damage_and_its_backup_ends_the_alarm() {
-    let pair = Pair::start(PairOptions::default()).await;
-    let active = pair.protected().await;
-    let (owner, standby) = (pair.person(active, &pair.owner), &pair.nodes[other(active)]);
-    let (disk, channel) = (tempfile::tempdir().unwrap(), owner.channel("public", &[]).await);
-    send_file(&owner, &channel, "contract.txt", CONTENT.as_bytes()).await;
-    owner.add_backup_target(disk.path()).await;
-    let backup = back_up_on(&owner.api, "disk", true).await["outcome"]["backup"].as_str().unwrap().to_owned();
-    damage_snapshots(&disk.path().join("snapshots"));
-    let merge = || pair.nodes[active].command(&["merge", "--target", "disk", "--backup", &backup]);
-    let has_alarm = async || owner.api.get("/admin/backups").await.text().contains("backup_damaged");
-    merge().run().await.expect(1);
-    until("the alarm", async || has_alarm().await.then_some(())).await;
-    // The second finding replaces the first.
-    std::fs::remove_file(disk.path().join("damaged.txt")).unwrap();
-    refuse_notes(disk.path());
-    merge().run().await.expect(1);
-    std::fs::remove_dir_all(disk.path().join("damaged.txt")).unwrap();
-    standby.command(&["backup", "now", "disk"]).run().await.expect(0);
-    assert_eq!(std::fs::read_dir(standby.data().join("backup/unreported-damage")).unwrap().count(), 1);
-    Command::new(&["drill", "--from", disk.path().to_str().unwrap()]).run().await.expect(0);
-    until("the alarm ends", async || (!has_alarm().await).then_some(())).await;
 }
 
 #[tokio::test]

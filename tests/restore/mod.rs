@@ -4,6 +4,7 @@
 
 mod checklist;
 mod damage;
+mod damage_in_pair;
 mod doctor;
 mod files_later;
 mod first_run;

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use std::path::Path;
 
 use holdfast_base::blobs::{BlobHash, BlobStore};
+use holdfast_base::clock::now_ms;
 use holdfast_base::ops::restore_purpose::is_rehearsal;
 use holdfast_core::chat::contents::Content;
 use tokio_util::sync::CancellationToken;
@@ -13,14 +14,14 @@ use super::fetch::{self, Source};
 use super::first_run::IDENTITY;
 use super::{Plan, RestoreError, RestoreOptions, file};
 use crate::crypt::Identity;
-use crate::findings::Findings;
+use crate::findings;
 use crate::manifest::Manifest;
 use crate::repository::Repository;
 
 /// Reports `error` if it is damage. `data` is the running server's directory.
 pub(super) fn report_failure(error: &RestoreError, repository: &Repository, data: &Path) {
     if error.is_damage() {
-        Findings::of(data).report(repository, is_rehearsal(data));
+        findings::report(data, repository, is_rehearsal(data));
     }
 }
 
@@ -29,7 +30,7 @@ pub(super) fn report_failure(error: &RestoreError, repository: &Repository, data
 #[must_use]
 pub fn record_damage(options: &RestoreOptions) -> bool {
     let data = &options.destination;
-    data.join(IDENTITY).exists() && Findings::of(data).keep(&options.repository).is_ok()
+    data.join(IDENTITY).exists() && findings::keep(data, &options.repository, now_ms()).is_ok()
 }
 
 /// The files of the backup with this chain of manifests. `None` if its lists cannot be read.

@@ -8,13 +8,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_base::ops::durable_file::{create_private_dir, sync_dir, write_private};
+use holdfast_replication::Group;
 use tokio_util::sync::CancellationToken;
 
 use super::desk::{JobState, RestoreDesk, RestoreJob};
 use super::in_use::{ASIDE, NOTE, OURS, read_note};
 use super::stage::Staging;
 use super::{Choices, RestoreError, RestoreOptions, RestoreReport};
-use crate::findings::Findings;
+use crate::findings;
 use crate::limits::{RESTORE_LINGER_MS, RESTORE_RESUME_SECONDS_MAX};
 
 /// Where it is built, in the data directory: the parent may not be ours to write to.
@@ -43,6 +44,8 @@ pub struct FirstRun {
     placed: CancellationToken,
     /// The one that this server came from, if it was in use then: for the notice alone.
     last: Option<Arc<RestoreJob<RestoreReport>>>,
+    /// The nodes that must learn of damage.
+    group: Option<Group>,
 }
 
 impl FirstRun {
@@ -50,6 +53,12 @@ impl FirstRun {
     #[must_use]
     pub fn at(root: &Path) -> Self {
         Self { last: read_note(&root.join(RUN)).map(Arc::new), ..Self::default() }
+    }
+
+    /// For a server that may have a standby.
+    #[must_use]
+    pub fn in_group(self, group: Group) -> Self {
+        Self { group: Some(group), ..self }
     }
 
     /// Where `restore` has to build within the data directory `root`.
@@ -104,14 +113,15 @@ impl FirstRun {
         if self.is_busy() {
             return None;
         }
-        let placed = self.placed.clone();
+        let (placed, group) = (self.placed.clone(), self.group.clone());
         let runtime = tokio::runtime::Handle::current();
         self.desk.begin((false, cancel), move |tell, cancel| {
             let report = super::restore_for(&options, &choices, tell, cancel).inspect_err(|error| {
                 if error.is_damage()
                     && let Some(root) = options.destination.parent()
                 {
-                    Findings::of(root).report(&options.repository, choices.is_rehearsal());
+                    findings::report(root, &options.repository, choices.is_rehearsal());
+                    group.iter().for_each(Group::share_findings);
                 }
             })?;
             // The page that waits for it should see the end before the connection goes.
@@ -176,7 +186,7 @@ fn take_place_by_steps(root: &Path, now_ms: u64, step: Step<'_>) -> Result<Optio
     step()?;
     create_private_dir(&aside).map_err(io("create", &aside))?;
     if !built.join(CLEARED).exists() {
-        Findings::of(&built).inherit(root);
+        findings::inherit(&built, root);
         clear(root, (&aside, in_use), step)?;
         step()?;
         write_private(&built.join(CLEARED), b"").map_err(io("write into", &built))?;

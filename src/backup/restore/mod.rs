@@ -57,7 +57,7 @@ pub use purpose::Purpose;
 
 use super::crypt::Identity;
 use super::repository::{Place, Repository};
-use crate::findings::Findings;
+use crate::findings;
 use fetch::{Source, WantedBlob};
 use in_use::InUse;
 use machine::Machine;
@@ -350,7 +350,7 @@ fn build_and_place(
 
     if let Some(skipped) = source.skipped.as_ref().map(parking_lot::Mutex::lock).filter(|files| !files.is_empty()) {
         checked.blobs.retain(|blob| !skipped.contains(&blob.hash));
-        Findings::of(staging.dir()).report(&options.repository, choices.is_rehearsal());
+        findings::report(staging.dir(), &options.repository, choices.is_rehearsal());
     }
     if let Some(blobs) = left_out {
         checked.blobs = later::referenced(opened.node.projection(), &blobs)?;

@@ -14,7 +14,7 @@ use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::error::RestoreError;
 use super::resume;
-use crate::findings::Findings;
+use crate::findings;
 use crate::target::mount_of;
 
 /// What tells an unfinished restore from anything else.
@@ -210,7 +210,7 @@ impl Staging {
     pub(super) fn place(mut self, force: bool, now_ms: u64) -> Result<Option<PathBuf>, RestoreError> {
         let io = |op| RestoreError::io(op, &self.dir);
         startup::finish(&self.dir);
-        Findings::of(&self.dir).inherit(&self.destination);
+        findings::inherit(&self.dir, &self.destination);
         rustix::fs::syncfs(&self.folder).map_err(|e| io("sync")(e.into()))?;
         check_destination(&self.destination, force)?;
         drop(self.lock.take());

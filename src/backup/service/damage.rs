@@ -10,25 +10,24 @@ use super::inventory::Inventory;
 use super::jobs::{JobKind, JobState};
 use super::work::{Ended, Work};
 use super::{BackupService, ServiceError};
-use crate::findings::Findings;
+use crate::findings;
 use crate::job::Damage;
 use crate::repository::Repository;
 use crate::repository::markers::Statement;
 use crate::repository::survey::{Survey, Verdict};
 use crate::{BackupError, Watch};
 
-/// All that is known of damage that was not found by the server's own verification or drill.
-const FOUND_ELSEWHERE: &str = "a repair, a restore or a check without the server has found damage";
+/// All that is known of damage that has no marker of its own.
+const FOUND_ELSEWHERE: &str = "a check, a repair, a restore or a merge has found damage";
 
 fn is_repaired(survey: &Survey, at_ms: u64) -> bool {
     survey.contents.statements().iter().any(|(_, statement)| **statement == Statement::Repaired { at_ms })
 }
 
-/// A later finding takes the place of an earlier one in the target's note, so its repair counts for both.
+/// A later finding takes the place of an earlier one, in the target's note and in the data directory, so its repair counts for both.
 fn is_settled(survey: &Survey, damage: &Damage) -> bool {
-    let is_later = |statement: &Statement| matches!(statement, Statement::Repaired { at_ms } if *at_ms > damage.at_ms);
-    is_repaired(survey, damage.at_ms)
-        || damage.text == FOUND_ELSEWHERE && survey.contents.statements().iter().any(|(_, one)| is_later(one))
+    let covers = |statement: &Statement| matches!(statement, Statement::Repaired { at_ms } if *at_ms >= damage.at_ms);
+    survey.contents.statements().iter().any(|(_, statement)| covers(statement))
 }
 
 /// The damage that the target's markers, its note and this node's findings report, by the time at which each was found.
@@ -38,8 +37,7 @@ fn unrepaired(survey: &Survey, data: &Path) -> BTreeMap<u64, String> {
         Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    let unreported = Findings::of(data).about(&survey.contents.listed).into_iter().map(|finding| finding.at_ms);
-    let noted = unreported.chain(survey.contents.damage_noted_ms);
+    let noted = findings::about(data, &survey.contents.listed).into_iter().chain(survey.contents.damage_noted_ms);
     let noted = noted.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
     noted.map(|at_ms| (at_ms, FOUND_ELSEWHERE.to_owned())).chain(found).collect()
 }
@@ -60,8 +58,8 @@ pub(super) fn follow_markers(survey: &Survey, scratch: &Path, data: &Path) {
 impl BackupService {
     /// Marks the damage that was found while this target could not be written.
     pub(super) fn pass_on_findings(&self, repository: &Repository, survey: &Survey) -> Result<(), ServiceError> {
-        for finding in Findings::of(&self.0.options.data).about(&survey.contents.listed) {
-            let damaged = Statement::Damaged { at_ms: finding.at_ms, text: FOUND_ELSEWHERE.to_owned() };
+        for at_ms in findings::about(&self.0.options.data, &survey.contents.listed) {
+            let damaged = Statement::Damaged { at_ms, text: FOUND_ELSEWHERE.to_owned() };
             let is_marked = survey.contents.statements().iter().any(|(_, statement)| **statement == damaged);
             if !is_marked && !self.is_rehearsal() && survey.require_owner().is_ok() {
                 self.mark(repository, survey, damaged)?;
@@ -92,16 +90,23 @@ impl Work<'_> {
     fn note_damage(&self, repository: &Repository, text: String, is_from_verify: bool) {
         let at_ms = now_ms();
         Damage { text: text.clone(), is_from_verify, at_ms, ..Damage::default() }.write(&self.scratch);
-        self.tell_other_nodes(repository, Statement::Damaged { at_ms, text });
+        if !self.tell_other_nodes(repository, Statement::Damaged { at_ms, text }) {
+            if let Err(error) = findings::keep(&self.options.data, repository, at_ms) {
+                tracing::error!(%error, target = self.target.name, "cannot record the damage for the other nodes");
+            }
+            self.options.pair.share_findings();
+        }
     }
 
-    fn tell_other_nodes(&self, repository: &Repository, statement: Statement) {
+    /// Returns false if the target refuses the marker.
+    fn tell_other_nodes(&self, repository: &Repository, statement: Statement) -> bool {
         if self.service.is_rehearsal() || self.survey.require_owner().is_err() {
-            return;
+            return true;
         }
-        if let Err(error) = self.service.mark(repository, self.survey, statement) {
-            tracing::warn!(%error, target = self.target.name, "cannot tell the other nodes about a damaged backup");
-        }
+        let marked = self.service.mark(repository, self.survey, statement);
+        marked
+            .inspect_err(|error| tracing::warn!(%error, target = self.target.name, "cannot store a damage marker"))
+            .is_ok()
     }
 
     fn mark_repaired(&self, repository: &Repository) {

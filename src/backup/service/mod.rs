@@ -70,7 +70,6 @@ use super::manifest::Signer;
 use super::repository::survey::Survey;
 use super::repository::{Memory, Repository};
 use super::target::{Finding, Report};
-use crate::findings::Findings;
 use crate::limits::{
     BACKUP_LOOK_AGAIN_MS_MAX, BACKUP_LOOK_SECONDS, BACKUP_PRUNE_SECONDS, BACKUP_STOP_MS_MAX, BACKUP_TICK_MS,
     BACKUP_WATCHED_SECONDS,
@@ -236,10 +235,8 @@ impl BackupService {
         create_private_dir(&dir)?;
         drills::sweep(&options.data);
         let board = Board::open(&dir.join("jobs.json"), options.member);
-        let (told, findings) = (board.clone(), Findings::of(&options.data));
-        options.pair.tell_jobs(Box::new(move || {
-            others::tell_findings(&findings).into_iter().chain(told.list().into_iter().map(others::tell)).collect()
-        }));
+        let told = board.clone();
+        options.pair.tell_jobs(Box::new(move || told.list().into_iter().map(others::tell).collect()));
         Ok(Self(Arc::new(Inner {
             options,
             board,
@@ -573,9 +570,6 @@ impl BackupService {
         let (service, target) = (self.clone(), target.clone());
         drop(held);
         tokio::task::spawn_blocking(move || service.look(&target));
-        // So that damage on a read-only target stays known if the node that found it fails.
-        let service = self.clone();
-        tokio::spawn(async move { drop(service.all_jobs().await) });
     }
 
     /// Looks at a target, unless a job is at work there.
@@ -687,6 +681,10 @@ impl BackupService {
         if matches!(job.work, JobKind::Backup { .. }) && !settings.recipients.is_empty() {
             // A certificate may have been installed on another node a moment ago.
             tokio::runtime::Handle::current().block_on(self.0.options.pair.exchange_reports());
+        }
+        if matches!(job.work, JobKind::Backup { .. }) {
+            // This node may have returned only a moment ago.
+            self.0.options.pair.share_findings();
         }
         let lane = self.0.held.lock().entry(target.name.clone()).or_default().lane.clone();
         let _lane = lane.lock();

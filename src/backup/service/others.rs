@@ -4,12 +4,10 @@
 use std::cmp::Reverse;
 
 use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 
 use super::BackupService;
 use super::jobs::{Job, JobState};
-use crate::findings::{Finding, Findings};
-use crate::limits::{BACKUP_FINDINGS_TOLD_MAX, BACKUP_JOB_TOLD_BYTES_MAX};
+use crate::limits::BACKUP_JOB_TOLD_BYTES_MAX;
 
 /// The jobs of both data nodes.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,18 +16,6 @@ pub struct AllJobs {
     pub jobs: Vec<Job>,
     /// Why the other node's are not among them; `None`: they are, or there is no other node.
     pub unheard: Option<String>,
-}
-
-/// Sent before the jobs. An older version skips it, as it does a job of an unknown kind.
-#[derive(Serialize, Deserialize)]
-struct UnreportedDamage {
-    unreported_damage: Vec<Finding>,
-}
-
-/// What the other nodes are told of the damage that no target could take; `None` if there is none.
-pub(super) fn tell_findings(findings: &Findings) -> Option<Bytes> {
-    let unreported_damage = Some(findings.newest(BACKUP_FINDINGS_TOLD_MAX)).filter(|newest| !newest.is_empty())?;
-    serde_json::to_vec(&UnreportedDamage { unreported_damage }).ok().map(Bytes::from)
 }
 
 /// A job as the other node is told it: of many findings the first ones.
@@ -56,7 +42,7 @@ pub(super) fn heard(told: &[u8], node: u16) -> Option<Job> {
 }
 
 impl BackupService {
-    /// The jobs of both data nodes. The other one is asked now, and has two seconds. This node also learns of its unreported damage.
+    /// The jobs of both data nodes. The other one is asked now, and has two seconds.
     pub async fn all_jobs(&self) -> AllJobs {
         let mut jobs = self.jobs();
         let group = &self.0.options.pair;
@@ -67,25 +53,12 @@ impl BackupService {
         }
         for other in further.into_iter().chain(first) {
             match other.jobs {
-                Ok(told) => {
-                    self.learn_findings(&told).await;
-                    jobs.extend(told.iter().filter_map(|job| heard(job, other.member)));
-                }
+                Ok(told) => jobs.extend(told.iter().filter_map(|job| heard(job, other.member))),
                 Err(why) => unheard = Some(format!("the jobs of node {} are not shown: {why}", other.member)),
             }
         }
         jobs.sort_by_key(|job| (job.finished_ms.is_some(), Reverse(job.finished_ms.unwrap_or(job.created_ms))));
         AllJobs { jobs, unheard }
-    }
-
-    async fn learn_findings(&self, told: &[Bytes]) {
-        let Some(told) = told.first().and_then(|first| serde_json::from_slice::<UnreportedDamage>(first).ok()) else {
-            return;
-        };
-        let findings = Findings::of(&self.0.options.data);
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || findings.add(&told.unreported_damage)).await {
-            tracing::error!(%error, "cannot record the damage that another node has found: run `holdfast backup verify`");
-        }
     }
 
     /// The targets to which the other node writes, or is to write before this one: two at once would replace each other's parts.

@@ -8,7 +8,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{BackupService, look};
 use crate::crypt::{Identity, read_identities};
-use crate::findings::Findings;
+use crate::findings;
 use crate::repository::Repository;
 use crate::repository::survey::Verdict;
 use crate::restore::{RestoreError, damage, file};
@@ -58,7 +58,8 @@ impl BackupService {
                 true
             });
             if !unreadable.is_empty() && self.may_reuse(&target.name, &repository, &unreadable) {
-                Findings::of(&options.data).report(&repository, self.is_rehearsal());
+                findings::report(&options.data, &repository, self.is_rehearsal());
+                options.pair.share_findings();
             }
         }
         reason.filter(|_| !missing.is_empty())

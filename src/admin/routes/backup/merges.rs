@@ -188,7 +188,9 @@ fn start(
     let server = app.clone();
     let job = app.insight.merges.begin((dry_run, app.stopping.child_token()), move |tell, cancel| {
         let log = |command, files: &[rows::File]| propose((&server, cancel), caller, command, files);
-        merge(&options, (&server.node, &log), tell, cancel)
+        let outcome = merge(&options, (&server.node, &log), tell, cancel);
+        server.group.share_findings();
+        outcome
     });
     let busy = || ApiError::new(StatusCode::CONFLICT, "merge_job_running", "A merge is already running.");
     job.map(|job| (StatusCode::ACCEPTED, axum::Json(job))).ok_or_else(busy)

@@ -131,7 +131,9 @@ fn start(
     let (node, group) = (app.node.clone(), app.group.clone());
     let job = app.restores.begin((dry_run, app.stopping.child_token()), move |tell, cancel| {
         let mut put = |command| if dry_run { Ok(would(&command)) } else { propose((&node, &group), caller, command) };
-        put_back(&options, (&node, &mut put), tell, cancel)
+        let outcome = put_back(&options, (&node, &mut put), tell, cancel);
+        group.share_findings();
+        outcome
     });
     let busy = || ApiError::new(StatusCode::CONFLICT, "restore_job_running", "A message restore is already running.");
     job.map(|job| (StatusCode::ACCEPTED, axum::Json(job))).ok_or_else(busy)

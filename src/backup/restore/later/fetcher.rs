@@ -18,6 +18,7 @@ use holdfast_core::chat::contents::{self, Content};
 use holdfast_core::keys::Key;
 use holdfast_core::rows::{BackupPlace, Backups};
 use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_replication::Group;
 use holdfast_store::node::Node;
 use tokio_util::sync::CancellationToken;
 
@@ -25,7 +26,7 @@ use super::queue::TICK;
 use super::{FILE, PendingFiles, Stored, pin};
 use crate::Pace;
 use crate::crypt::Identity;
-use crate::findings::Findings;
+use crate::findings;
 use crate::limits::{
     BACKUP_NICE, RESTORE_FILE_WORKERS, RESTORE_FILES_SPARE_BYTES, RESTORE_RECHECK_SECONDS, RESTORE_RETRY_SECONDS,
 };
@@ -41,6 +42,8 @@ const DISK_FULL: &str = "the data disk is nearly full";
 pub struct FetcherParts {
     /// Knows which files are referenced.
     pub node: Node,
+    /// The nodes that must learn of damage.
+    pub group: Group,
     /// Where the files go.
     pub blobs: BlobStore,
     /// The data directory.
@@ -279,7 +282,8 @@ impl Fetcher {
         let is_first = self.pending.0.state.lock().entries.get(hash).is_some_and(|entry| entry.failed.is_none());
         if is_first {
             tracing::error!(%error, blob = %hash, "a file is missing or damaged in the backup");
-            Findings::of(&self.parts.data).report(&round.repository, restore_purpose::is_rehearsal(&self.parts.data));
+            findings::report(&self.parts.data, &round.repository, restore_purpose::is_rehearsal(&self.parts.data));
+            self.parts.group.share_findings();
         }
         if let Some(entry) = self.pending.0.state.lock().entries.get_mut(hash) {
             (entry.is_running, entry.requested, entry.failed) = (false, None, Some(Instant::now()));
