@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -53,6 +54,8 @@ struct NodeReport {
     ca_pem: String,
     scrub: Option<NodeScrub>,
     virtual_ip: Option<AddressReport>,
+    /// It knows that the data is not a rolled-back copy.
+    rollback_excluded: bool,
 }
 
 /// This node's side of the exchange.
@@ -65,6 +68,7 @@ pub(crate) struct Exchange {
     pub(crate) peer_tail: crate::merging::PeerTail,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
+    rollback_excluded: AtomicBool,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
     /// The nodes on the other side of a forced recovery, and when they were last seen.
     rivals: Mutex<Option<(Instant, Vec<Member>)>>,
@@ -123,6 +127,7 @@ impl Group {
                     ca_pem,
                     scrub,
                     virtual_ip: Some(exchange.virtual_ip.report.lock().clone()),
+                    rollback_excluded: exchange.rollback_excluded.load(Ordering::Relaxed),
                 })
                 .ok()
             }
@@ -218,6 +223,19 @@ impl Group {
     #[must_use]
     pub fn scrub_reports(&self) -> Vec<NodeScrub> {
         self.context.exchange.reports.lock().values().filter_map(|report| report.scrub.clone()).collect()
+    }
+
+    /// Sets whether this node reports that the data is not a rolled-back copy.
+    pub fn report_rollback_excluded(&self, is_excluded: bool) {
+        self.context.exchange.rollback_excluded.store(is_excluded, Ordering::Relaxed);
+    }
+
+    /// Reports the same if another node does. Returns what this node reports now.
+    #[must_use]
+    pub fn adopt_rollback_excluded(&self) -> bool {
+        let exchange = &self.context.exchange;
+        let is_reported = exchange.reports.lock().values().any(|report| report.rollback_excluded);
+        exchange.rollback_excluded.fetch_or(is_reported, Ordering::Relaxed) || is_reported
     }
 
     /// Sets what this node reports of the backup targets, by name.

@@ -81,6 +81,10 @@ pub async fn run(app: &App, backups: &BackupService) {
         tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
         if !app.node.leads() {
             followed = Instant::now();
+            // Only the leading node compares the targets. The others learn the result from the nodes' reports, and pass it on.
+            let is_excluded =
+                app.group.adopt_rollback_excluded() || matches!(backups.list_check(), Ok(ListCheck::Done));
+            app.may_be_rolled_back.store(!is_excluded, Ordering::Relaxed);
             continue;
         }
         if followed.elapsed() < Duration::from_millis(RETENTION_TAKEOVER_MS) && !app.group.peers().is_empty() {
@@ -90,6 +94,7 @@ pub async fn run(app: &App, backups: &BackupService) {
         let is_checked = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
         let may_run = is_checked().unwrap_or(false);
         app.may_be_rolled_back.store(!may_run, Ordering::Relaxed);
+        app.group.report_rollback_excluded(may_run);
         let outcome = match task(view, now_ms(), may_run) {
             Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
             Ok(Some(task)) => perform(app, task).await,

@@ -1,6 +1,8 @@
 //! Legal holds and erasures after a machine is rolled back.
 
 use super::*;
+use crate::api::discovery::Counsel;
+use crate::support::raft::Cluster;
 use crate::support::retention::{Clock, shorten};
 
 /// Rolls back to before a hold and an erasure. Returns the erased user's name.
@@ -62,7 +64,7 @@ async fn after_a_rollback_nothing_expires_before_the_hold_is_back_and_no_export_
     until("the hold is back", async || run(&office.server, "hold").await.contains("Case").then_some(())).await;
     let owner = office.sign_in(&office.server).await;
     assert_eq!(texts(&owner, &office.channel).await, ["first"]);
-    let counsel = crate::api::discovery::Counsel::new().await;
+    let counsel = Counsel::new().await;
     // It is null until the retention job has seen that every target was compared.
     let claimed =
         async || counsel.obtain(&office.server, &owner, &[]).await.records("coverage")[0]["complete_from_ms"].as_u64();
@@ -142,8 +144,31 @@ async fn an_export_is_not_called_complete_before_a_rollback_that_kept_its_hold()
         (office.owner.api.get("/admin/retention").await.json()["paused"] == "restore").then_some(())
     })
     .await;
-    let export = crate::api::discovery::Counsel::new().await.obtain(&office.server, &office.owner, &[]).await;
+    let export = Counsel::new().await.obtain(&office.server, &office.owner, &[]).await;
     // It is null for as long as the server has not compared itself with every target.
     let complete_from_ms = export.records("coverage")[0]["complete_from_ms"].as_u64();
     assert!(complete_from_ms.is_none() || complete_from_ms > lost["created_ms"].as_u64(), "{complete_from_ms:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_node_of_a_cluster_calls_an_export_complete_before_the_leader_has_compared_the_target() {
+    let (mut cluster, place, counsel) = (Cluster::start(3).await, tempfile::tempdir().unwrap(), Counsel::new().await);
+    let [disk, away] = ["disk", "away"].map(|name| place.path().join(name));
+    std::fs::create_dir(&disk).unwrap();
+    cluster.owner.say(&cluster.channel, "first").await;
+    run(&cluster.nodes[0], &format!("hold place Case --channel {}", cluster.channel)).await;
+    cluster.owner.add_backup_target(&disk).await;
+    back_up_on(&cluster.owner.api, "disk", true).await;
+    cluster.nodes.iter_mut().for_each(Server::kill9);
+    std::fs::rename(&disk, &away).unwrap();
+    futures_util::future::join_all(cluster.nodes.iter_mut().map(Server::start_again)).await;
+    let (leader, follower) = (cluster.leader().await, cluster.follower().await);
+    let is_complete = async |node: usize| {
+        let export = counsel.obtain(&cluster.nodes[node], &cluster.person(node, &cluster.owner), &[]).await;
+        !export.records("coverage")[0]["complete_from_ms"].is_null()
+    };
+    assert_eq!((is_complete(leader).await, is_complete(follower).await), (false, false));
+    std::fs::rename(&away, &disk).unwrap();
+    run(&cluster.nodes[leader], "backup now disk").await;
+    until("the follower calls an export complete", async || is_complete(follower).await.then_some(())).await;
 }
