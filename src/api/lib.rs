@@ -67,8 +67,6 @@ pub struct App(Arc<dyn Borrow<AppParts> + Send + Sync>);
 pub struct AppParts {
     /// The node.
     pub node: Node,
-    /// The backup targets have not confirmed yet that the data is the newest.
-    pub may_be_rolled_back: std::sync::atomic::AtomicBool,
     /// The hub.
     pub hub: Hub,
     /// The read marks.

@@ -189,8 +189,9 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
             return list(&options, output);
         }
         let tell = |at: restore::Progress| progress.say(at);
+        let failed = |error| failed_reading(&error, &options, purpose == Some(Purpose::Rehearsal));
         if args.dry_run {
-            let mut preview = restore::preview(&options, &tell, cancel).map_err(|e| refused(&e))?;
+            let mut preview = restore::preview(&options, &tell, cancel).map_err(failed)?;
             preview.warnings.extend(split_warning(&global.data));
             output.show(&preview, &preview_text(&preview))?;
             check_rehearsal(&global.data, purpose)?;
@@ -202,8 +203,7 @@ pub(crate) fn run(global: &Global, args: &RestoreArgs, output: &Output) -> Resul
         let of_service = || is_of_service.then(|| Owner::other_than_root(Path::new(SERVICE_HOME))).flatten();
         let owner = Owner::other_than_root(&global.data).or_else(of_service);
         let choices = Choices { purpose, files_later: args.files_later.then_some(location) };
-        let report = restore::restore_for(&options, &choices, &tell, cancel)
-            .map_err(|e| failed_reading(&e, &options, purpose == Some(Purpose::Rehearsal)))?;
+        let report = restore::restore_for(&options, &choices, &tell, cancel).map_err(failed)?;
         if let Some(owner) = owner {
             owner.give(&options.destination).map_err(CliError::failed)?;
         }

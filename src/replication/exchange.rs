@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -54,8 +54,8 @@ struct NodeReport {
     ca_pem: String,
     scrub: Option<NodeScrub>,
     virtual_ip: Option<AddressReport>,
-    /// It knows that the data is not a rolled-back copy.
-    rollback_excluded: bool,
+    /// The last epoch whose leader has found that the data is not a rolled-back copy; 0: none.
+    checked_epoch: u64,
 }
 
 /// This node's side of the exchange.
@@ -68,7 +68,7 @@ pub(crate) struct Exchange {
     pub(crate) peer_tail: crate::merging::PeerTail,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
-    rollback_excluded: AtomicBool,
+    checked_epoch: AtomicU64,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
     /// The nodes on the other side of a forced recovery, and when they were last seen.
     rivals: Mutex<Option<(Instant, Vec<Member>)>>,
@@ -127,7 +127,7 @@ impl Group {
                     ca_pem,
                     scrub,
                     virtual_ip: Some(exchange.virtual_ip.report.lock().clone()),
-                    rollback_excluded: exchange.rollback_excluded.load(Ordering::Relaxed),
+                    checked_epoch: exchange.checked_epoch.load(Ordering::Relaxed),
                 })
                 .ok()
             }
@@ -179,6 +179,7 @@ impl Group {
         let policies = reports.values_mut().map(|report| std::mem::take(&mut report.policies)).collect();
         for report in reports.values() {
             self.context.keepers.merge(&report.unmerged);
+            self.exclude_rollback(report.checked_epoch);
         }
         *self.context.exchange.reports.lock() = reports;
         let context = self.context.clone();
@@ -225,17 +226,17 @@ impl Group {
         self.context.exchange.reports.lock().values().filter_map(|report| report.scrub.clone()).collect()
     }
 
-    /// Sets whether this node reports that the data is not a rolled-back copy.
-    pub fn report_rollback_excluded(&self, is_excluded: bool) {
-        self.context.exchange.rollback_excluded.store(is_excluded, Ordering::Relaxed);
+    /// Notes that the leader of `epoch` has compared the data with the backup targets. The nodes pass this on while the epoch lasts.
+    pub fn exclude_rollback(&self, epoch: u64) {
+        if epoch == self.node.projection().applied().epoch {
+            self.context.exchange.checked_epoch.store(epoch, Ordering::Relaxed);
+        }
     }
 
-    /// Reports the same if another node does. Returns what this node reports now.
+    /// Whether the present leader has done that. The other nodes may have been rolled back since an earlier one did.
     #[must_use]
-    pub fn adopt_rollback_excluded(&self) -> bool {
-        let exchange = &self.context.exchange;
-        let is_reported = exchange.reports.lock().values().any(|report| report.rollback_excluded);
-        exchange.rollback_excluded.fetch_or(is_reported, Ordering::Relaxed) || is_reported
+    pub fn is_rollback_excluded(&self) -> bool {
+        self.context.exchange.checked_epoch.load(Ordering::Relaxed) == self.node.projection().applied().epoch
     }
 
     /// Sets what this node reports of the backup targets, by name.

@@ -148,7 +148,7 @@ pub const PEER_QUESTION_DIAL_MS_MAX: u64 = 3_000;
 pub const PEER_ANSWER_MS_MAX: u64 = 30_000;
 /// Milliseconds that a node may take to give its status, report or invitations: an admin or a backup waits for it.
 pub const PEER_SURVEY_MS_MAX: u64 = 3_000;
-/// Findings of damage on backup targets that a node sends to the others, the newest first. Each backup adds at most one.
+/// Findings of damage on backup targets that a node sends to the others, the newest first. Each backup and each disk adds at most one.
 pub(crate) const FINDINGS_SHARED_MAX: usize = 256;
 /// Milliseconds between two exchanges of the nodes' reports: an admin who has corrected a node waits for the alarm to end.
 pub const NODE_EXCHANGE_MS: u64 = 5_000;

@@ -15,7 +15,7 @@ use holdfast_api::staleness::Staleness;
 use holdfast_api::{App, AppParts};
 use holdfast_backup::restore::desk::RestoreDesk;
 use holdfast_backup::restore::first_run::FirstRun;
-use holdfast_backup::service::{BackupOptions, BackupService, ListCheck};
+use holdfast_backup::service::{BackupOptions, BackupService};
 use holdfast_base::address::{Reach, ReachOptions};
 use holdfast_base::blobs::BlobStore;
 use holdfast_base::clock::now_seconds;
@@ -87,7 +87,6 @@ impl Service {
         let (pair_thread, gossip) = (start_pair(runtime, &node, lone).await?, Gossip::new(&group));
         let (setup, started_with) = (setup_link(&data, &node, alone)?, notices(&report, rejoined, &options));
         let app = App::new(AppParts {
-            may_be_rolled_back: (!matches!(backups.list_check(), Ok(ListCheck::Done))).into(),
             phones: told.phones,
             directories: Directories::new(node.clone(), told.names.clone(), gossip.clone()),
             codes: Codes::new(&gossip),

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::support::pair::other;
-use crate::support::{Api, Pair, PairOptions, until};
+use crate::support::{Api, Options, Pair, PairOptions, Server, until};
 
 /// Adds a target; one without any backup gets its first one at once, from whoever does the work.
 async fn add_target(api: &Api, name: &str, path: &Path) {
@@ -70,6 +70,23 @@ async fn jobs_of_the_standby_are_seen(pair: &Pair, api: &Api) {
     let trail = api.get("/audit?action=backups.cancel").await.expect(200);
     assert_eq!(trail["items"][0]["actor_id"], *pair.owner.id, "{trail}");
     api.delete("/admin/backups/targets/silent").await.expect(200);
+}
+
+#[tokio::test]
+async fn a_job_that_waits_behind_a_check_of_a_silent_target_can_be_cancelled() {
+    let (_server, owner) = Server::start_set_up(Options::plain()).await;
+    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let place = json!({"kind": "webdav", "url": format!("http://{}/", silent.local_addr().unwrap())});
+    owner.api.put("/admin/backups/targets/silent", json!({"place": place})).await.expect(200);
+    let _check = silent.accept().await.unwrap();
+    let work = json!({"work": {"kind": "verify", "backup": null}, "target": "silent"});
+    let id = owner.api.post("/admin/backups/jobs", work).await.expect(201)["jobs"][0]["id"].clone();
+    let is = async |state: &str| {
+        (owner.api.get("/admin/backups/jobs").await.json()["jobs"][0]["state"] == state).then_some(())
+    };
+    until("the job runs", async || is("running").await).await;
+    owner.api.delete(&format!("/admin/backups/jobs/{id}")).await.expect(200);
+    until("the job ends", async || is("cancelled").await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

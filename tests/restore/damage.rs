@@ -195,6 +195,26 @@ async fn a_restore_of_a_server_in_use_that_fails_on_damage_notes_it() {
 }
 
 #[tokio::test]
+async fn a_preview_of_a_restore_notes_a_missing_copy() {
+    let backed_up = BackedUp::new().await;
+    std::fs::remove_file(backed_up.copy()).unwrap();
+    let dry_run = || restore(&backed_up.path("disk"), &backed_up.path("restored")).argument("--dry-run");
+    let rehearsal = dry_run().argument("--rehearsal").run().await;
+    assert!(rehearsal.expect(1).stderr.contains("holdfast backup verify") && !backed_up.is_noted(), "{rehearsal:?}");
+    let failed = dry_run().run().await;
+    assert!(failed.expect(1).stderr.contains("noted on the target") && backed_up.is_noted(), "{failed:?}");
+    std::fs::remove_file(backed_up.path("disk/damaged.txt")).unwrap();
+    backed_up
+        .owner
+        .api
+        .post("/admin/restore/server/look", json!({"target": "disk"}))
+        .await
+        .refused(409, "part_missing");
+    assert!(backed_up.is_noted());
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
 async fn a_repair_notes_damage_until_a_backup_has_avoided_it() {
     let backed_up = BackedUp::new().await;
     backed_up.damage_copy();

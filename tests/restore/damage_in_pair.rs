@@ -1,12 +1,14 @@
 //! Damage that one node finds on a read-only target stays known when that node fails.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
 use super::damage::{damage_snapshots, refuse_notes};
 use super::in_use::{ORGANISATION, ended};
+use super::restore;
 use crate::support::backup::back_up_on;
+use crate::support::files::{send_file, stored_at};
 use crate::support::pair::other;
 use crate::support::{Command, Pair, PairOptions, Person, until};
 
@@ -24,14 +26,19 @@ struct Damaged {
 
 impl Damaged {
     async fn new() -> Self {
+        Self::by(|disk, _| damage_snapshots(&disk.join("snapshots"))).await
+    }
+
+    /// `damage` gets the target's folder and the copy of a file there.
+    async fn by(damage: impl FnOnce(&Path, &Path)) -> Self {
         let pair = Pair::start(PairOptions::default()).await;
         let active = pair.protected().await;
         let (owner, disk) = (pair.person(active, &pair.owner), tempfile::tempdir().unwrap());
         let channel = owner.channel("public", &[]).await;
-        owner.say(&channel, "the contract").await;
+        let message = send_file(&owner, &channel, "contract.txt", b"the contract").await;
         owner.add_backup_target(disk.path()).await;
         let backup = back_up_on(&owner.api, "disk", true).await["outcome"]["backup"].as_str().unwrap().to_owned();
-        damage_snapshots(&disk.path().join("snapshots"));
+        damage(disk.path(), &stored_at(disk.path(), &message));
         Self { pair, active, owner, channel, backup, then: jiff::Timestamp::now().to_string(), disk }
     }
 
@@ -42,12 +49,14 @@ impl Damaged {
     /// Refuses notes and markers, also those of root.
     fn make_read_only(&self) {
         refuse_notes(self.disk.path());
+        std::fs::rename(self.path("markers"), self.path("markers.away")).unwrap();
         std::os::unix::fs::symlink("nowhere", self.path("markers")).unwrap();
     }
 
     fn make_writable(&self) {
         std::fs::remove_dir_all(self.path("damaged.txt")).unwrap();
         std::fs::remove_file(self.path("markers")).unwrap();
+        std::fs::rename(self.path("markers.away"), self.path("markers")).unwrap();
     }
 
     async fn fail(&self, node: usize, line: &str) {
@@ -134,4 +143,24 @@ async fn the_standbys_backup_ends_the_alarm_of_damage_that_was_found_twice() {
     damaged.make_writable();
     damaged.assert_backup_restores(other(damaged.active)).await;
     damaged.until_alarm(damaged.active, false).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_finding_still_counts_when_the_backups_of_its_time_are_pruned() {
+    let mut damaged = Damaged::by(|_, copy| std::fs::write(copy, "THE CONTRACT").unwrap()).await;
+    let (active, standby) = (damaged.active, other(damaged.active));
+    damaged.pair.nodes[standby].stop().await;
+    refuse_notes(damaged.disk.path());
+    let command = restore(damaged.disk.path(), damaged.pair.nodes[standby].data());
+    let failed = command.argument("--force").argument("--replace-original").run().await;
+    assert!(failed.expect(1).stderr.contains("recorded in the data directory"), "{failed:?}");
+    std::fs::remove_dir_all(damaged.path("damaged.txt")).unwrap();
+    let keep = "backup set --keep-last 1 --keep-hourly 0 --keep-daily 0 --keep-weekly 0 --keep-monthly 0";
+    for line in [keep, "backup now disk --full", "backup prune disk"] {
+        damaged.pair.nodes[active].command(&Vec::from_iter(line.split(' '))).run().await.expect(0);
+    }
+    assert!(!damaged.path(&format!("manifests/{}.json", damaged.backup)).exists());
+    damaged.pair.nodes[standby].start_again().await;
+    damaged.pair.protected().await;
+    damaged.assert_backup_restores(active).await;
 }

@@ -255,6 +255,12 @@ fn fetch_markers(
     place.list(markers::FOLDER)?.into_iter().map(fetch).collect()
 }
 
+/// The names in the identity markers, whoever has signed them.
+pub(super) fn identities(place: &dyn Place) -> Result<Vec<String>, TargetError> {
+    let markers = fetch_markers(place, &[])?.into_iter().filter_map(|(_, marker)| marker);
+    Ok(markers.filter_map(|marker| marker.statement.identity().map(str::to_owned)).collect())
+}
+
 impl Contents {
     /// Reads all of it from the target.
     ///

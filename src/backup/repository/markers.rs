@@ -71,6 +71,10 @@ pub(crate) enum Statement {
     Vanished {
         backups: Vec<String>,
     },
+    /// Identifies the disk and its clones by a backup that it once had, so that damage can be attributed to it after any pruning.
+    Identity {
+        name: String,
+    },
     /// A node has found damage. The node that makes the next backup must avoid it.
     Damaged {
         at_ms: u64,
@@ -85,6 +89,12 @@ pub(crate) enum Statement {
         id: u64,
         after: String,
     },
+}
+
+impl Statement {
+    pub(crate) fn identity(&self) -> Option<&str> {
+        if let Self::Identity { name } = self { Some(name) } else { None }
+    }
 }
 
 /// A statement about one installation's backups.

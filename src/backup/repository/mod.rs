@@ -134,6 +134,11 @@ impl Repository {
         contents::newest(self.place(), count)
     }
 
+    /// The names in its identity markers.
+    pub(crate) fn identities(&self) -> Result<Vec<String>, TargetError> {
+        contents::identities(self.place())
+    }
+
     /// All backups, the oldest first, every manifest read and checked, with its pin and its drill. With a
     /// cache, manifests that it has are not fetched, but for the newest.
     ///

@@ -97,6 +97,14 @@ impl FirstRun {
         self.desk.cancel();
     }
 
+    /// Reports `error` if it is damage that a restore or its preview has found. Blocks.
+    pub fn report_failure(&self, error: &RestoreError, options: &RestoreOptions, is_rehearsal: bool) {
+        if let Some(root) = options.destination.parent().filter(|_| error.is_damage()) {
+            findings::report(root, &options.repository, is_rehearsal);
+            self.group.iter().for_each(Group::share_findings);
+        }
+    }
+
     /// Begins to restore; `None` when one runs already, or is done. When it is done, [`FirstRun::placed`] says so: the server
     /// has to start again. Called within a tokio runtime.
     pub fn begin(&self, options: RestoreOptions, cancel: CancellationToken) -> Option<RestoreJob<RestoreReport>> {
@@ -113,17 +121,11 @@ impl FirstRun {
         if self.is_busy() {
             return None;
         }
-        let (placed, group) = (self.placed.clone(), self.group.clone());
+        let (first_run, placed) = (self.clone(), self.placed.clone());
         let runtime = tokio::runtime::Handle::current();
         self.desk.begin((false, cancel), move |tell, cancel| {
-            let report = super::restore_for(&options, &choices, tell, cancel).inspect_err(|error| {
-                if error.is_damage()
-                    && let Some(root) = options.destination.parent()
-                {
-                    findings::report(root, &options.repository, choices.is_rehearsal());
-                    group.iter().for_each(Group::share_findings);
-                }
-            })?;
+            let report = super::restore_for(&options, &choices, tell, cancel)
+                .inspect_err(|error| first_run.report_failure(error, &options, choices.is_rehearsal()))?;
             // The page that waits for it should see the end before the connection goes.
             let patience = std::time::Duration::from_millis(RESTORE_LINGER_MS);
             runtime.spawn(async move {

@@ -37,7 +37,7 @@ fn unrepaired(survey: &Survey, data: &Path) -> BTreeMap<u64, String> {
         Statement::Damaged { at_ms, text } if !is_repaired(survey, *at_ms) => Some((*at_ms, text.clone())),
         _ => None,
     });
-    let noted = findings::about(data, &survey.contents.listed).into_iter().chain(survey.contents.damage_noted_ms);
+    let noted = findings::about(data, &survey.contents).into_iter().chain(survey.contents.damage_noted_ms);
     let noted = noted.filter(|at_ms| !is_repaired(survey, *at_ms) && survey.require_owner().is_ok());
     noted.map(|at_ms| (at_ms, FOUND_ELSEWHERE.to_owned())).chain(found).collect()
 }
@@ -56,9 +56,22 @@ pub(super) fn follow_markers(survey: &Survey, scratch: &Path, data: &Path) {
 }
 
 impl BackupService {
+    /// Gives a target that has backups its identity marker. One that is read-only gets it later.
+    pub(super) fn mark_identity(&self, repository: &Repository, survey: &Survey) {
+        if let Some(newest) = survey.with(Verdict::Own).next_back()
+            && !survey.contents.statements().iter().any(|(_, statement)| statement.identity().is_some())
+            && !self.is_rehearsal()
+            && !survey.is_unconfirmed()
+            && survey.require_owner().is_ok()
+        {
+            let name = findings::name_of(&survey.contents.listed[newest]);
+            drop(self.mark(repository, survey, Statement::Identity { name }));
+        }
+    }
+
     /// Marks the damage that was found while this target could not be written.
     pub(super) fn pass_on_findings(&self, repository: &Repository, survey: &Survey) -> Result<(), ServiceError> {
-        for at_ms in findings::about(&self.0.options.data, &survey.contents.listed) {
+        for at_ms in findings::about(&self.0.options.data, &survey.contents) {
             let damaged = Statement::Damaged { at_ms, text: FOUND_ELSEWHERE.to_owned() };
             let is_marked = survey.contents.statements().iter().any(|(_, statement)| **statement == damaged);
             if !is_marked && !self.is_rehearsal() && survey.require_owner().is_ok() {

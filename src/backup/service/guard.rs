@@ -63,6 +63,7 @@ impl BackupService {
     pub(super) fn observe(&self, target: &BackupTarget, repository: &Repository, survey: &Survey) -> Inventory {
         let scratch = self.scratch(&target.name);
         survey.remember(&scratch, None);
+        self.mark_identity(repository, survey);
         damage::follow_markers(survey, &scratch, &self.0.options.data);
         if let Err(error) = self.pass_on_findings(repository, survey) {
             tracing::warn!(%error, target = target.name, "cannot tell the other nodes about a damaged backup");

@@ -231,6 +231,10 @@ pub(super) struct Look {
     pub others: Vec<Seen>,
     /// What they have and this server lacks, unless an admin has given it up.
     pub losses: Vec<SeenLoss>,
+    /// The epoch in which this node led when it looked. Only a leader can tell lost records from those that it will get.
+    pub leader_epoch: Option<u64>,
+    /// When each backup was begun that has a damaged manifest and, by its name, records that this server lacks.
+    pub unreadable_losses_ms: Vec<u64>,
     /// How many legal holds this server has lost.
     pub holds_lost: usize,
     /// The names of the backups that have vanished.
@@ -342,6 +346,8 @@ impl Look {
             log_firsts: own.filter_map(|at| Some(contents.manifest(at)?.log_first)).collect(),
             others: others.map(|at| Seen::surveyed(survey, at)).collect(),
             losses: losses.collect(),
+            leader_epoch: survey.server.leads.then_some(survey.server.applied.epoch),
+            unreadable_losses_ms: super::lost_lists::unreadable_losses_ms(survey),
             holds_lost: survey.holds_lost(),
             vanished: inventory.lost(),
             unconfirmed: survey.is_unconfirmed().then_some(survey.server.restore),

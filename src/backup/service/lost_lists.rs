@@ -11,8 +11,10 @@ use holdfast_core::view::{ViewError, ViewExt as _};
 use super::BackupService;
 use crate::BackupError;
 use crate::crypt::read_identities;
+use crate::manifest::time_of;
 use crate::repository::Place;
-use crate::repository::survey::LossKind;
+use crate::repository::survey::{LossKind, Survey, Verdict};
+use crate::restore::loss::first_record_after;
 use crate::retention_list::{Origin, RetentionList, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -26,6 +28,21 @@ pub(super) enum Standing {
     Applied,
     /// It may have more, and this node cannot read or apply it.
     Unapplied,
+}
+
+/// When each backup was begun whose manifest is damaged, and whose name shows records that a leading server lacks: its log ends before
+/// the backup's last record, or reached that index only in an epoch that began later.
+pub(super) fn unreadable_losses_ms(survey: &Survey) -> Vec<u64> {
+    let log = &survey.server.log;
+    let epoch_at = |index: u64| log.position_at(index).ok().map(|position| position.epoch);
+    let lost_ms = |at: usize| {
+        let name = &survey.contents.listed[at].name;
+        let (begun_ms, index) = (time_of(name)?, name.get(17..37)?.parse::<u64>().ok()?);
+        let next = first_record_after(log, begun_ms).ok()?;
+        let is_lost = index > log.last_durable_index() || next <= index && epoch_at(next - 1) != epoch_at(index);
+        is_lost.then_some(begun_ms)
+    };
+    survey.with(Verdict::Unreadable).filter(|_| survey.server.leads).filter_map(lost_ms).collect()
 }
 
 impl BackupService {
@@ -84,8 +101,8 @@ impl BackupService {
     pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
         let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
         let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        let mut lost = look.losses.iter().filter(|loss| loss.kind == LossKind::Lost);
-        let is_new = lost.any(|loss| (state.restored_ms..now_ms()).contains(&loss.finished_ms));
+        let lost = look.losses.iter().filter(|loss| loss.kind == LossKind::Lost).map(|loss| &loss.finished_ms);
+        let is_new = lost.chain(&look.unreadable_losses_ms).any(|at_ms| (state.restored_ms..now_ms()).contains(at_ms));
         if is_new && node.leads() && holdfast_core::machine::has_fifth_rules(node.projection())? {
             let command = Some(Action::Reinstate(Manifest::default()).into());
             // The next tick tries again.

@@ -529,10 +529,10 @@ impl BackupService {
                 self.begin_for_scrub(&plan, target, now)?;
                 self.begin_due(&plan, target, now);
             }
+            self.note_lost_history(&target.name).await?;
             if duty.is_here() || self.0.options.node.leads() || self.is_list_failing(&target.name) {
                 self.store_list_if_changed(target);
             }
-            self.note_lost_history(&target.name).await?;
         }
         self.list_check()?;
         let taken = self.taken_elsewhere().await;
@@ -562,7 +562,13 @@ impl BackupService {
         let seconds = if watched { BACKUP_WATCHED_SECONDS } else { BACKUP_LOOK_SECONDS };
         let mut held = self.0.held.lock();
         let entry = held.entry(target.name.clone()).or_default();
-        let fresh = entry.look.as_ref().is_some_and(|look| look.at_ms <= now && now - look.at_ms < seconds * 1_000);
+        let node = &self.0.options.node;
+        let leader_epoch = node.leads().then(|| node.projection().applied().epoch);
+        let fresh = entry.look.as_ref().is_some_and(|look| {
+            look.at_ms <= now
+                && now - look.at_ms < seconds * 1_000
+                && (look.error.is_some() || leader_epoch.is_none() || look.leader_epoch == leader_epoch)
+        });
         if fresh || entry.looking || self.0.board.is_busy(&target.name) {
             return;
         }
@@ -687,7 +693,14 @@ impl BackupService {
             self.0.options.pair.share_findings();
         }
         let lane = self.0.held.lock().entry(target.name.clone()).or_default().lane.clone();
-        let _lane = lane.lock();
+        // A look at a silent target holds the lane for minutes.
+        let _lane = loop {
+            match lane.try_lock_for(Duration::from_millis(BACKUP_TICK_MS)) {
+                Some(held) => break held,
+                None if cancel.is_cancelled() => return BackupError::Cancelled.into(),
+                None => {}
+            }
+        };
         let (repository, survey) = match self.open_in_lane(target, cancel) {
             Ok(opened) => opened,
             // Whoever stops a job may do so because its target does not answer.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_base::clock::now_ms;
@@ -28,8 +28,8 @@ pub(super) struct Lists {
     current: Mutex<Option<Arc<RetentionList>>>,
     /// By target.
     attempts: Mutex<BTreeMap<String, Attempt>>,
-    /// The check of the targets' lists has been done once.
-    is_checked: AtomicBool,
+    /// The epoch in which this node has led and completed the check of the targets' lists; 0: none.
+    checked_epoch: AtomicU64,
 }
 
 struct Attempt {
@@ -42,11 +42,11 @@ struct Attempt {
     role: (u64, bool),
     /// The target's list may have holds or erasures that the state lacks, so it stays.
     is_unapplied: bool,
-    /// The target's list has been compared with the state since the server started.
-    is_compared: bool,
+    /// The last epoch in which this node has led and compared the target's list with the state; 0: none.
+    compared_epoch: u64,
 }
 
-/// Whether the state has been checked against the targets' lists since the server started. It may be a rolled-back copy.
+/// Whether the state has been checked against the targets' lists since this node began to lead. It may be a rolled-back copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ListCheck {
     /// Every target has been compared, or has no list of this history.
@@ -116,9 +116,16 @@ impl BackupService {
             !last.is_running
                 && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
         }) {
-            let is_compared = last.is_some_and(|last| last.is_compared);
-            let attempt =
-                Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, is_unapplied, is_compared };
+            let compared_epoch = last.map_or(0, |last| last.compared_epoch);
+            let attempt = Attempt {
+                list: list.clone(),
+                unconfirmed,
+                failed,
+                is_running: true,
+                role,
+                is_unapplied,
+                compared_epoch,
+            };
             attempts.insert(target.name.clone(), attempt);
             let (service, target) = (self.clone(), target.clone());
             tokio::task::spawn_blocking(move || {
@@ -141,7 +148,7 @@ impl BackupService {
         cancel: &CancellationToken,
     ) {
         let (role, was_unapplied) = (self.role(), self.is_list_unapplied(&target.name));
-        let mut is_compared = self.0.lists.attempts.lock().get(&target.name).is_some_and(|last| last.is_compared);
+        let mut compared_epoch = self.0.lists.attempts.lock().get(&target.name).map_or(0, |last| last.compared_epoch);
         let mut store = || -> Result<Standing, Box<dyn std::error::Error>> {
             let settings = self.settings()?;
             let recipients: Vec<Recipient> =
@@ -154,7 +161,9 @@ impl BackupService {
             let repository = look::open(target, &self.0.options.data, cancel)?;
             let folder = folder(unconfirmed);
             let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), was_unapplied)?;
-            is_compared |= role.1;
+            if role.1 {
+                compared_epoch = role.0;
+            }
             if standing == Standing::Covered {
                 list.store((&repository, &folder), &signer, &recipients)?;
             }
@@ -164,7 +173,7 @@ impl BackupService {
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
         let is_unapplied = stored.as_ref().map_or(was_unapplied, |standing| *standing == Standing::Unapplied);
         let failed = stored.is_err().then(Instant::now);
-        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied, is_compared };
+        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied, compared_epoch };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
     }
 
@@ -173,12 +182,15 @@ impl BackupService {
     /// # Errors
     /// A failing state.
     pub fn list_check(&self) -> Result<ListCheck, ViewError> {
+        let (epoch, leads) = self.role();
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
                 (_, Some(look)) if !look.vanished.is_empty() => ListCheck::Failed,
-                (Some(attempt), _) if attempt.is_compared => ListCheck::Done,
+                (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
+                    ListCheck::Done
+                }
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
                 (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
                 (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
@@ -190,8 +202,10 @@ impl BackupService {
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
         let check = targets.map(of).max().unwrap_or(ListCheck::Done);
         // A target that is added later has no list of a history that this server has lost.
-        let is_final = check == ListCheck::Done && self.0.options.node.leads();
-        Ok(if self.0.lists.is_checked.fetch_or(is_final, Ordering::Relaxed) { ListCheck::Done } else { check })
+        if check == ListCheck::Done && leads {
+            self.0.lists.checked_epoch.store(epoch, Ordering::Relaxed);
+        }
+        Ok(if leads && self.0.lists.checked_epoch.load(Ordering::Relaxed) == epoch { ListCheck::Done } else { check })
     }
 
     fn role(&self) -> (u64, bool) {

@@ -3,7 +3,6 @@
 pub mod preview;
 
 use std::ops::RangeInclusive;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use holdfast_api::{ApiError, App};
@@ -81,20 +80,18 @@ pub async fn run(app: &App, backups: &BackupService) {
         tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
         if !app.node.leads() {
             followed = Instant::now();
-            // Only the leading node compares the targets. The others learn the result from the nodes' reports, and pass it on.
-            let is_excluded =
-                app.group.adopt_rollback_excluded() || matches!(backups.list_check(), Ok(ListCheck::Done));
-            app.may_be_rolled_back.store(!is_excluded, Ordering::Relaxed);
             continue;
         }
         if followed.elapsed() < Duration::from_millis(RETENTION_TAKEOVER_MS) && !app.group.peers().is_empty() {
             continue;
         }
         let view = app.node.projection();
+        let epoch = view.applied().epoch;
         let is_checked = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
         let may_run = is_checked().unwrap_or(false);
-        app.may_be_rolled_back.store(!may_run, Ordering::Relaxed);
-        app.group.report_rollback_excluded(may_run);
+        if may_run {
+            app.group.exclude_rollback(epoch);
+        }
         let outcome = match task(view, now_ms(), may_run) {
             Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
             Ok(Some(task)) => perform(app, task).await,

@@ -134,20 +134,26 @@ async fn a_hold_that_no_backup_has_is_missed_after_a_rollback() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_export_is_not_called_complete_before_a_rollback_that_kept_its_hold() {
-    let mut office = Office::open().await;
-    run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
-    office.snapshot(false).await;
-    let lost = office.owner.say(&office.channel, "lost").await;
-    office.back_up(false).await;
-    office.snapshot(true).await;
-    until("expiry pauses", async || {
-        (office.owner.api.get("/admin/retention").await.json()["paused"] == "restore").then_some(())
-    })
-    .await;
-    let export = Counsel::new().await.obtain(&office.server, &office.owner, &[]).await;
-    // It is null for as long as the server has not compared itself with every target.
-    let complete_from_ms = export.records("coverage")[0]["complete_from_ms"].as_u64();
-    assert!(complete_from_ms.is_none() || complete_from_ms > lost["created_ms"].as_u64(), "{complete_from_ms:?}");
+    for is_manifest_damaged in [false, true] {
+        let mut office = Office::open().await;
+        run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+        office.back_up(true).await;
+        office.snapshot(false).await;
+        let lost = office.owner.say(&office.channel, "lost").await;
+        let manifest = office.folder().join(format!("manifests/{}.json", office.back_up(false).await));
+        if is_manifest_damaged {
+            std::fs::write(manifest, "{").unwrap();
+        }
+        office.snapshot(true).await;
+        until("expiry pauses", async || {
+            (office.owner.api.get("/admin/retention").await.json()["paused"] == "restore").then_some(())
+        })
+        .await;
+        let export = Counsel::new().await.obtain(&office.server, &office.owner, &[]).await;
+        // It is null for as long as the server has not compared itself with every target.
+        let complete_from_ms = export.records("coverage")[0]["complete_from_ms"].as_u64();
+        assert!(complete_from_ms.is_none() || complete_from_ms > lost["created_ms"].as_u64(), "{complete_from_ms:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -171,4 +177,25 @@ async fn no_node_of_a_cluster_calls_an_export_complete_before_the_leader_has_com
     std::fs::rename(&away, &disk).unwrap();
     run(&cluster.nodes[leader], "backup now disk").await;
     until("the follower calls an export complete", async || is_complete(follower).await.then_some(())).await;
+    // The other nodes may have been rolled back since, so each new leader compares again.
+    std::fs::rename(&disk, &away).unwrap();
+    run(&cluster.nodes[leader], &format!("cluster transfer {}", follower + 1)).await;
+    assert_eq!((is_complete(leader).await, is_complete(follower).await), (false, false));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_manifest_of_the_servers_own_history_is_no_rollback() {
+    let mut office = Office::open().await;
+    run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+    office.back_up(true).await;
+    office.say("second").await;
+    let manifest = office.folder().join(format!("manifests/{}.json", office.back_up(false).await));
+    std::fs::write(manifest, "{").unwrap();
+    office.snapshot(false).await;
+    let counsel = Counsel::new().await;
+    until("an export is called complete", async || {
+        counsel.obtain(&office.server, &office.owner, &[]).await.records("coverage")[0]["complete_from_ms"].as_u64()
+    })
+    .await;
+    assert_eq!(office.owner.api.get("/admin/retention").await.expect(200)["paused"], Value::Null);
 }

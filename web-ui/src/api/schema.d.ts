@@ -1902,7 +1902,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** What a target holds, what a restore would bring back, and what would be gone. Changes nothing. */
+        /** What a target holds, what a restore would bring back, and what would be gone. Changes nothing, but records any damage. */
         post: operations["preview_server_restore"];
         delete?: never;
         options?: never;
@@ -5939,7 +5939,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** What a repository holds and what a restore would bring back. Changes nothing. */
+        /** What a repository holds and what a restore would bring back. Changes nothing, but records any damage. */
         post: operations["preview_setup_restore"];
         delete?: never;
         options?: never;

@@ -169,7 +169,7 @@ fn confirm(app: &App, typed: &str) -> Result<(), ApiError> {
         .with_field("organisation"))
 }
 
-/// What a target holds, what a restore would bring back, and what would be gone. Changes nothing.
+/// What a target holds, what a restore would bring back, and what would be gone. Changes nothing, but records any damage.
 #[utoipa::path(post, path = "/admin/restore/server/look", tag = "backups", request_body = Asked, security(("bearer" = [])),
     responses((status = 200, body = Found), (status = "4XX", body = Problem)))]
 pub(crate) async fn look(
@@ -180,7 +180,7 @@ pub(crate) async fn look(
     let (from, to_time_ms) = (app.clone(), asked.to_time_ms.filter(|_| asked.backup.is_none()));
     let mut found = blocking(move || {
         let options = options(&from, asked, Patience::short())?;
-        let mut found = Found::by(&options)?;
+        let mut found = Found::by(&from, &options, from.is_rehearsal)?;
         let in_the_way = [options.in_use.map_or(Ok(()), |in_use| (in_use.may_go_on)()), check_places(&from.data)];
         let in_the_way = in_the_way.into_iter().filter_map(Result::err);
         found.preview.warnings.extend(in_the_way.map(|error| error.to_string()));

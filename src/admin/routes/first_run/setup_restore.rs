@@ -73,8 +73,10 @@ pub(crate) struct Found {
 
 impl Found {
     /// Looks into a repository. Blocks, within a runtime.
-    pub(crate) fn by(options: &RestoreOptions) -> Result<Self, ApiError> {
-        let preview = restore::preview(options, &|_| {}, &CancellationToken::new()).map_err(|e| refused(&e))?;
+    pub(crate) fn by(app: &AdminState, options: &RestoreOptions, is_rehearsal: bool) -> Result<Self, ApiError> {
+        let preview = restore::preview(options, &|_| {}, &CancellationToken::new())
+            .inspect_err(|error| app.first_run.report_failure(error, options, is_rehearsal))
+            .map_err(|e| refused(&e))?;
         let contents = Contents::read(options.repository.place()).map_err(|e| refused(&e.into()))?;
         Ok(Self { backups: Seen::all(&contents), histories: HistorySummary::all(&contents), preview, lost: None })
     }
@@ -137,7 +139,7 @@ pub(crate) async fn blocking<T: Send + 'static>(
     holdfast_base::workers::spawn_blocking(work).await.map_err(ApiError::internal)?
 }
 
-/// What a repository holds and what a restore would bring back. Changes nothing.
+/// What a repository holds and what a restore would bring back. Changes nothing, but records any damage.
 #[utoipa::path(post, path = "/setup/restore/look", tag = "setup", request_body = Asked,
     responses((status = 200, body = Found), (status = "4XX", body = Problem)))]
 pub(crate) async fn look(
@@ -147,8 +149,8 @@ pub(crate) async fn look(
 ) -> Result<axum::Json<Found>, ApiError> {
     app.setup.check_from(&asked.token, client)?;
     blocking(move || {
-        let (options, _) = options(&app, asked, Patience::short())?;
-        Found::by(&options).map(axum::Json)
+        let (options, choices) = options(&app, asked, Patience::short())?;
+        Found::by(&app, &options, choices.purpose == Some(Purpose::Rehearsal)).map(axum::Json)
     })
     .await
 }

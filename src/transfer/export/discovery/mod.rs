@@ -13,7 +13,6 @@ mod wording;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use holdfast_api::ApiError;
 use holdfast_archive::model::{Coverage, EarlierValue};
@@ -161,7 +160,9 @@ impl<'a> Exporter<'a> {
             return Ok(None);
         }
         let mut coverage = Coverage { expired_before_ms, ..coverage::of(view, id, &terms, now_ms())? };
-        coverage.complete_from_ms.take_if(|_| self.app.may_be_rolled_back.load(Ordering::Relaxed));
+        let backups = view.row::<rows::Backups>(Key::Backups)?;
+        let has_target = backups.is_some_and(|backups| backups.targets.iter().any(|target| target.enabled));
+        coverage.complete_from_ms.take_if(|_| has_target && !self.app.group.is_rollback_excluded());
         let values = self.earlier_values(id, changes)?;
         let Discovery { wording, pages, earlier_values, .. } = self.discovery()?;
         let body = html::conversation(wording, channel, &coverage, &values, &history::memberships(view, id)?)?;
