@@ -59,7 +59,10 @@ pub(crate) fn run(_global: &Global, args: &DrillArgs, output: &Output) -> Result
             let bytes = serde_json::to_vec_pretty(&report).map_err(CliError::failed)?;
             write_private(path, &bytes).map_err(|e| CliError::failed(format!("{}: {e}", path.display())))?;
         }
-        let is_damaged = report.failure.as_ref().is_some_and(|failure| failure.code.starts_with("part_"));
+        let is_damaged = report
+            .failure
+            .as_ref()
+            .is_some_and(|failure| holdfast_backup::restore::RestoreError::is_code_of_damage(&failure.code));
         let advice = if is_damaged { report_damage(&options.repository) + "\n" } else { String::new() };
         output.show(&report, &(text(&report) + &advice))?;
         if report.good { Ok(()) } else { Err(CliError::Reported) }

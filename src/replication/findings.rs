@@ -2,6 +2,7 @@
 //! because any of them may make the next backup. It is not in the log: a standby finds damage too, and a restore must not undo it.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -20,8 +21,8 @@ use crate::wire::Question;
 /// The request and the response each have the sender's newest findings.
 pub(crate) const FINDINGS_PATH: &str = "/node/findings";
 
-/// Held from reading a finding to replacing it.
-static WRITING: Mutex<()> = Mutex::new(());
+/// The findings that a full disk has refused, by folder and name. Held from reading a finding to replacing it.
+static UNSTORED: Mutex<BTreeMap<PathBuf, BTreeMap<String, u64>>> = Mutex::new(BTreeMap::new());
 
 /// Damage on a backup target.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,12 +60,17 @@ impl Findings {
     /// # Errors
     /// The folder cannot be listed.
     pub fn all(&self) -> io::Result<Vec<Finding>> {
+        // The disk may have room again.
+        drop(self.add(&[]));
+        let unstored = UNSTORED.lock().get(&self.0).cloned().unwrap_or_default();
         let entries = match std::fs::read_dir(&self.0) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+            Err(error) if error.kind() == io::ErrorKind::NotFound || !unstored.is_empty() => Vec::new(),
             entries => entries?.collect::<io::Result<Vec<_>>>()?,
         };
         let names = entries.iter().filter_map(|entry| entry.file_name().into_string().ok());
-        let mut all = Vec::from_iter(names.filter_map(|name| Some(Finding { at_ms: self.read(&name)?, name })));
+        let mut latest = BTreeMap::from_iter(names.filter_map(|name| self.read(&name).map(|at_ms| (name, at_ms))));
+        latest.extend(unstored);
+        let mut all = Vec::from_iter(latest.into_iter().map(|(name, at_ms)| Finding { name, at_ms }));
         all.sort_unstable_by_key(|finding| Reverse(finding.at_ms));
         Ok(all)
     }
@@ -72,15 +78,21 @@ impl Findings {
     /// Stores those that are new here. A finding replaces an earlier one of the same name.
     ///
     /// # Errors
-    /// The folder cannot be written.
+    /// The folder cannot be written. The process then keeps them until it can.
     pub fn add(&self, findings: &[Finding]) -> io::Result<()> {
-        let _writing = WRITING.lock();
-        let is_valid = |one: &&Finding| !one.name.is_empty() && one.name.chars().all(Finding::allows);
-        let is_new = |one: &&Finding| self.read(&one.name).is_none_or(|known_ms| known_ms < one.at_ms);
-        findings.iter().filter(is_valid).filter(is_new).try_for_each(|one| {
+        let mut folders = UNSTORED.lock();
+        let unstored = folders.entry(self.0.clone()).or_default();
+        for one in findings.iter().filter(|one| !one.name.is_empty() && one.name.chars().all(Finding::allows)) {
+            if unstored.get(&one.name).copied().or_else(|| self.read(&one.name)) < Some(one.at_ms) {
+                unstored.insert(one.name.clone(), one.at_ms);
+            }
+        }
+        while let Some(first) = unstored.first_entry() {
             create_private_dir(&self.0)?;
-            write_json(&self.0.join(&one.name), &one.at_ms)
-        })
+            write_json(&self.0.join(first.key()), first.get())?;
+            first.remove();
+        }
+        Ok(())
     }
 }
 
@@ -136,5 +148,17 @@ mod tests {
         findings.add(&[finding("a-1", 8), finding("b-1", 6)]).unwrap();
         assert_eq!(findings.all().unwrap(), [finding("a-1", 8), finding("b-1", 7)]);
         assert!(!data.path().join("backup/c").exists());
+    }
+
+    #[test]
+    fn a_finding_that_the_disk_refuses_is_kept_and_stored_later() {
+        let data = tempfile::tempdir().unwrap();
+        let (findings, found) = (Findings::of(data.path()), [Finding { name: "a-1".to_owned(), at_ms: 5 }]);
+        std::fs::write(data.path().join("backup"), "in the way").unwrap();
+        findings.add(&found).unwrap_err();
+        assert_eq!(findings.all().unwrap(), found);
+        std::fs::remove_file(data.path().join("backup")).unwrap();
+        assert_eq!(findings.all().unwrap(), found);
+        assert_eq!(findings.read("a-1"), Some(5));
     }
 }

@@ -5,6 +5,7 @@ use std::io;
 
 use holdfast_base::tls::trust::TrustError;
 use opendal::ErrorKind;
+use rustix::io::Errno;
 
 use super::fault::Fault;
 
@@ -159,6 +160,12 @@ impl TargetError {
             Self::Io { .. } => "target_io",
         }
     }
+}
+
+/// Whether a read has failed because the medium or a checksum of the file system is bad there.
+#[must_use]
+pub fn is_bad_sector(error: &io::Error) -> bool {
+    matches!(Errno::from_io_error(error), Some(Errno::IO | Errno::BADMSG | Errno::UCLEAN))
 }
 
 /// What an error of opendal says, without the request and the headers around it.

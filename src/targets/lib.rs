@@ -28,7 +28,7 @@ use opendal::layers::{RetryLayer, TimeoutLayer};
 use opendal::{ErrorKind, Operator, blocking, options, services};
 use tokio::runtime::{Handle, Runtime};
 
-pub use error::TargetError;
+pub use error::{TargetError, is_bad_sector};
 pub use fault::Patience;
 pub use filesystem::{is_same_disk, mount_of};
 pub use path::is_safe_path;

@@ -215,6 +215,37 @@ async fn a_preview_of_a_restore_notes_a_missing_copy() {
 }
 
 #[tokio::test]
+async fn a_bad_sector_is_damage() {
+    let backed_up = BackedUp::new().await;
+    std::fs::remove_file(backed_up.copy()).unwrap();
+    // Reading it at offset 0 gives EIO.
+    std::os::unix::fs::symlink("/proc/self/mem", backed_up.copy()).unwrap();
+    let failed = backed_up.server.command(&["backup", "verify", "disk"]).run().await;
+    assert!(format!("{:?}", failed.expect(1)).contains("it cannot be read"), "{failed:?}");
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
+async fn a_damaged_manifest_or_list_is_noted_and_hides_no_damaged_file() {
+    for folder in ["manifests", "blob-lists"] {
+        let backed_up = BackedUp::new().await;
+        let entries = std::fs::read_dir(backed_up.path("disk").join(folder)).unwrap().map(Result::unwrap);
+        let of_full = entries.max_by_key(|entry| entry.metadata().unwrap().modified().unwrap()).unwrap().path();
+        backed_up.owner.say(&backed_up.channel, "later").await;
+        back_up_on(&backed_up.owner.api, "disk", false).await;
+        backed_up.damage_copy();
+        // Bit rot changes neither length nor time.
+        let (mut bytes, modified) = (std::fs::read(&of_full).unwrap(), of_full.metadata().unwrap().modified().unwrap());
+        bytes[0] ^= 1;
+        std::fs::write(&of_full, bytes).unwrap();
+        std::fs::File::open(&of_full).unwrap().set_modified(modified).unwrap();
+        let failed = restore(&backed_up.path("disk"), &backed_up.path("restored")).argument("--dry-run").run().await;
+        assert!(failed.expect(1).stderr.contains("noted on the target"), "{failed:?}");
+        backed_up.assert_next_backup_restores().await;
+    }
+}
+
+#[tokio::test]
 async fn a_repair_notes_damage_until_a_backup_has_avoided_it() {
     let backed_up = BackedUp::new().await;
     backed_up.damage_copy();

@@ -44,6 +44,11 @@ impl Damage {
         }
     }
 
+    /// Whether a manifest or a list of files is damaged, so that the files which it names were not verified.
+    pub(super) fn may_hide_files(&self) -> bool {
+        !self.is_avoided && self.paths.iter().any(|path| path.starts_with("manifests/") || path.contains("blob-lists/"))
+    }
+
     pub(crate) fn clear(scratch: &Path) {
         // If it stays, the next backup verifies the target once more.
         drop(std::fs::remove_file(scratch.join(FILE)));

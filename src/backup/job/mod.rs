@@ -395,7 +395,11 @@ impl Run<'_> {
         let newest = newest.and_then(Result::ok).unwrap_or_default();
         let manifests = (&contents.listed[..], &self.base.chain(contents)?[..], &newest[..]);
         let mut known = Known::load(self.repository, &self.cache, manifests, self.job.keys(), added)?;
-        known.add_damaged(self.repository, Damage::read(&self.source.scratch).unwrap_or_default().paths)?;
+        let damage = Damage::read(&self.source.scratch).unwrap_or_default();
+        if damage.may_hide_files() {
+            known.doubt_all();
+        }
+        known.add_damaged(self.repository, damage.paths)?;
         let journal = Journal::open(&self.source.scratch)?;
         let (source, repository, job, meter) = (self.source, self.repository, self.job, &self.meter);
         let sender = Sender { source, repository, job, journal, meter, written: Mutex::default() };

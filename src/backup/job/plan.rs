@@ -115,18 +115,24 @@ impl<'a> Known<'a> {
     }
 
     /// Those of `reused` that only older backups name, with their paths, which are trusted from now on. The newest backup may have
-    /// left one out because it is damaged, so the caller must read each.
+    /// left one out because it is damaged, so the caller must read each. So may a list that cannot be read.
     pub(super) fn take_doubted(&mut self, reused: &[BlobLine]) -> Vec<(String, BlobLine)> {
         let mut doubted = Vec::new();
         for line in reused {
             if let Ok(hash) = line.blob.parse()
-                && self.blobs.contains_key(&hash)
+                && (self.has_gaps || self.blobs.contains_key(&hash))
                 && self.trusted.insert(hash)
             {
                 doubted.push((self.blob_path(&hash), line.clone()));
             }
         }
         doubted
+    }
+
+    /// Has every reused copy read, because the last verification could not list them all.
+    pub(super) fn doubt_all(&mut self) {
+        self.trusted.clear();
+        self.has_gaps = true;
     }
 
     /// Notes stored parts and files that must not be reused.

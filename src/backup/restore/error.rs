@@ -9,6 +9,7 @@ use holdfast_store::oplog::LogError;
 use holdfast_store::projection::ProjectionError;
 
 use crate::manifest::ManifestError;
+use crate::repository::Place;
 use crate::target::TargetError;
 
 /// Why a restore was refused or ended early. The destination is as it was.
@@ -232,7 +233,25 @@ impl RestoreError {
     /// Whether a stored part or file is missing or damaged.
     #[must_use]
     pub fn is_damage(&self) -> bool {
-        matches!(self, Self::PartMissing(_) | Self::PartLength { .. } | Self::PartDamaged { .. })
+        Self::is_code_of_damage(self.code())
+    }
+
+    /// The same for an error's code, as in a drill's report.
+    #[must_use]
+    pub fn is_code_of_damage(code: &str) -> bool {
+        code.starts_with("part_")
+            || matches!(
+                code.strip_prefix("manifest_"),
+                Some("malformed" | "bad_signature" | "misnamed" | "missing" | "exchanged")
+            )
+    }
+
+    /// For a stored file whose reading has broken off. A bad sector is damage, unless the whole disk has gone.
+    pub(super) fn unreadable(place: &dyn Place, path: &str, source: io::Error) -> Self {
+        if holdfast_targets::is_bad_sector(&source) && matches!(place.size(path), Ok(Some(_))) {
+            return Self::damaged(path, source);
+        }
+        Self::Target(TargetError::Io { op: "read", path: path.to_owned(), source })
     }
 
     /// Whether one stored file, such as an attachment, is missing or damaged.

@@ -174,11 +174,7 @@ impl<'a> Source<'a> {
         // All of it is read in any case: damage is told as damage, not as what it does to a decoder.
         let drained = io::copy(&mut counted, &mut io::sink());
         self.go_on()?;
-        let unreadable = |source| {
-            let (op, path) = ("read", stored.path.to_owned());
-            RestoreError::Target(crate::target::TargetError::Io { op, path, source })
-        };
-        drained.map_err(unreadable)?;
+        drained.map_err(|source| RestoreError::unreadable(self.place, stored.path, source))?;
         if counted.bytes != stored.size {
             let (path, wanted, found) = (stored.path.to_owned(), stored.size, counted.bytes);
             return Err(RestoreError::PartLength { path, wanted, found });

@@ -11,7 +11,6 @@ use crate::crypt::Identity;
 use crate::limits::{BLOB_CHUNK_BYTES, RESTORE_SYNC_BYTES};
 use crate::manifest::blob_path;
 use crate::repository::Place;
-use crate::target::TargetError;
 
 /// Reads a content from a repository and verifies it. With `store` it is put there; without, it is only read.
 ///
@@ -63,7 +62,7 @@ pub(super) fn read(
         }
     });
     if let Some(source) = stored.failure {
-        return Err(TargetError::Io { op: "read", path: path.to_owned(), source }.into());
+        return Err(RestoreError::unreadable(place, path, source));
     }
     read?;
     if *copy.hasher.finalize().as_bytes() != content.hash {

@@ -15,6 +15,7 @@ use crate::job::Damage;
 use crate::repository::Repository;
 use crate::repository::markers::Statement;
 use crate::repository::survey::{Survey, Verdict};
+use crate::restore::RestoreError;
 use crate::{BackupError, Watch};
 
 /// All that is known of damage that has no marker of its own.
@@ -87,7 +88,7 @@ impl Work<'_> {
     pub(super) fn note_check(&self, repository: &Repository, kind: &JobKind, ended: &Ended) {
         let (JobKind::Verify { backup } | JobKind::Drill { backup }) = kind else { return };
         let (is_from_verify, text) = (matches!(kind, JobKind::Verify { .. }), ended.outcome.text.clone());
-        if ended.outcome.code.as_ref().is_some_and(|code| code.starts_with("part_")) {
+        if ended.outcome.code.as_deref().is_some_and(RestoreError::is_code_of_damage) {
             self.note_damage(repository, text, is_from_verify);
         } else if ended.state == JobState::Done && backup.is_none() {
             if is_from_verify {

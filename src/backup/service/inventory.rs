@@ -218,6 +218,10 @@ impl Inventory {
         }
     }
 
+    pub(super) const fn has_vanished(&self) -> bool {
+        !self.vanished.is_empty()
+    }
+
     /// The backups that have vanished or cannot be restored, the oldest first.
     pub(super) fn lost(&self) -> Vec<String> {
         let mut lost = [&self.vanished[..], &self.incomplete, &self.damaged].concat();

@@ -239,6 +239,8 @@ pub(super) struct Look {
     pub holds_lost: usize,
     /// The names of the backups that have vanished.
     pub vanished: Vec<String>,
+    /// Some of those are not there at all, as on an unmounted disk. The others are damaged.
+    pub lacks_backups: bool,
     /// The ID of this server's restore, while the original server may still be using the target.
     pub unconfirmed: Option<u64>,
     /// The server has a history of its own there.
@@ -350,6 +352,7 @@ impl Look {
             unreadable_losses_ms: super::lost_lists::unreadable_losses_ms(survey),
             holds_lost: survey.holds_lost(),
             vanished: inventory.lost(),
+            lacks_backups: inventory.has_vanished(),
             unconfirmed: survey.is_unconfirmed().then_some(survey.server.restore),
             has_history: newest.is_some_and(|at| survey.is_since_restore(at)),
             damaged,
@@ -362,6 +365,12 @@ impl Look {
             error: survey.require_owner().err().as_ref().map(Failure::from),
             ..Self::default()
         }
+    }
+
+    /// Whether a backup that was made since this time, in Unix milliseconds, has records that the server has lost.
+    pub(super) fn has_loss_since(&self, since_ms: u64) -> bool {
+        let lost = self.losses.iter().filter(|loss| loss.kind == LossKind::Lost).map(|loss| &loss.finished_ms);
+        lost.chain(&self.unreadable_losses_ms).any(|at_ms| (since_ms..holdfast_base::clock::now_ms()).contains(at_ms))
     }
 
     /// What is known after a look has failed.

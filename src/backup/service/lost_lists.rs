@@ -1,6 +1,5 @@
 //! Applies what a target's retention list has and this server has lost, before the list is replaced.
 
-use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, Command, Envelope};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands::Action;
@@ -9,11 +8,13 @@ use holdfast_core::rows::Reference;
 use holdfast_core::view::{ViewError, ViewExt as _};
 
 use super::BackupService;
+use super::inventory::Inventory;
+use super::look::Look;
 use crate::BackupError;
 use crate::crypt::read_identities;
 use crate::manifest::time_of;
 use crate::repository::Place;
-use crate::repository::survey::{LossKind, Survey, Verdict};
+use crate::repository::survey::{Survey, Verdict};
 use crate::restore::loss::first_record_after;
 use crate::retention_list::{Origin, RetentionList, newest_first};
 
@@ -101,14 +102,27 @@ impl BackupService {
     pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
         let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
         let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        let lost = look.losses.iter().filter(|loss| loss.kind == LossKind::Lost).map(|loss| &loss.finished_ms);
-        let is_new = lost.chain(&look.unreadable_losses_ms).any(|at_ms| (state.restored_ms..now_ms()).contains(at_ms));
-        if is_new && node.leads() && holdfast_core::machine::has_fifth_rules(node.projection())? {
+        if look.has_loss_since(state.restored_ms)
+            && node.leads()
+            && holdfast_core::machine::has_fifth_rules(node.projection())?
+        {
             let command = Some(Action::Reinstate(Manifest::default()).into());
             // The next tick tries again.
             drop(node.propose(&Envelope { actor: Some(Actor::system()), command }).await);
         }
         Ok(())
+    }
+
+    /// Finds lost records for a new leader while a job keeps it from looking at the target.
+    pub(super) async fn look_for_losses(self, target: String) {
+        let found = self.with_survey(&target, |_, survey| Ok(Look::of(survey, Inventory::default(), None))).await;
+        let mut held = self.0.held.lock();
+        let Some(held) = held.get_mut(&target) else { return };
+        held.looking = false;
+        if let (Ok(new), Some(look)) = (found, held.look.as_mut().map(std::sync::Arc::make_mut)) {
+            (look.leader_epoch, look.losses, look.unreadable_losses_ms) =
+                (new.leader_epoch, new.losses, new.unreadable_losses_ms);
+        }
     }
 
     /// Whether a list was read at a position that this log does not have.

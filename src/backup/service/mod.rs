@@ -564,18 +564,22 @@ impl BackupService {
         let entry = held.entry(target.name.clone()).or_default();
         let node = &self.0.options.node;
         let leader_epoch = node.leads().then(|| node.projection().applied().epoch);
-        let fresh = entry.look.as_ref().is_some_and(|look| {
-            look.at_ms <= now
-                && now - look.at_ms < seconds * 1_000
-                && (look.error.is_some() || leader_epoch.is_none() || look.leader_epoch == leader_epoch)
-        });
-        if fresh || entry.looking || self.0.board.is_busy(&target.name) {
+        let is_of_another_leader =
+            |look: &Arc<Look>| look.error.is_none() && leader_epoch.is_some() && look.leader_epoch != leader_epoch;
+        let is_outdated = entry.look.as_ref().is_some_and(is_of_another_leader);
+        let fresh = entry.look.as_ref().is_some_and(|look| look.at_ms <= now && now - look.at_ms < seconds * 1_000);
+        let is_busy = self.0.board.is_busy(&target.name);
+        if entry.looking || !is_outdated && (fresh || is_busy) {
             return;
         }
         entry.looking = true;
         let (service, target) = (self.clone(), target.clone());
         drop(held);
-        tokio::task::spawn_blocking(move || service.look(&target));
+        if is_busy {
+            tokio::spawn(service.look_for_losses(target.name));
+        } else {
+            tokio::task::spawn_blocking(move || service.look(&target));
+        }
     }
 
     /// Looks at a target, unless a job is at work there.

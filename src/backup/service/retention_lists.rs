@@ -30,6 +30,14 @@ pub(super) struct Lists {
     attempts: Mutex<BTreeMap<String, Attempt>>,
     /// The epoch in which this node has led and completed the check of the targets' lists; 0: none.
     checked_epoch: AtomicU64,
+    tenure: Mutex<Option<Tenure>>,
+}
+
+/// How long the node has had its epoch and role. The times are in Unix milliseconds.
+struct Tenure {
+    role: (u64, bool),
+    since_ms: u64,
+    seen_ms: u64,
 }
 
 struct Attempt {
@@ -182,19 +190,24 @@ impl BackupService {
     /// # Errors
     /// A failing state.
     pub fn list_check(&self) -> Result<ListCheck, ViewError> {
-        let (epoch, leads) = self.role();
+        let ((epoch, leads), since_ms) = (self.role(), self.role_since_ms());
+        let restored_ms = retention::state(self.0.options.node.projection())?.map(|state| state.restored_ms);
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
-                (_, Some(look)) if !look.vanished.is_empty() => ListCheck::Failed,
+                (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
+                // Until an update is accepted, the state cannot record a rollback.
+                (_, Some(look)) if restored_ms.is_some_and(|since_ms| look.has_loss_since(since_ms)) => {
+                    ListCheck::Failed
+                }
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
                     ListCheck::Done
                 }
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
                 (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
                 (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
-                _ if now_ms().abs_diff(self.opened_ms()) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
+                _ if now_ms().abs_diff(since_ms) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
                 _ => ListCheck::Pending,
             }
         };
@@ -206,6 +219,18 @@ impl BackupService {
             self.0.lists.checked_epoch.store(epoch, Ordering::Relaxed);
         }
         Ok(if leads && self.0.lists.checked_epoch.load(Ordering::Relaxed) == epoch { ListCheck::Done } else { check })
+    }
+
+    /// When the server started, or was last seen in an earlier epoch or role, in Unix milliseconds.
+    #[must_use]
+    pub fn role_since_ms(&self) -> u64 {
+        let (role, opened_ms, mut tenure) = (self.role(), self.opened_ms(), self.0.lists.tenure.lock());
+        let tenure = tenure.get_or_insert(Tenure { role, since_ms: opened_ms, seen_ms: opened_ms });
+        if tenure.role != role {
+            (tenure.role, tenure.since_ms) = (role, tenure.seen_ms);
+        }
+        tenure.seen_ms = now_ms();
+        tenure.since_ms
     }
 
     fn role(&self) -> (u64, bool) {

@@ -53,10 +53,10 @@ pub fn pause(app: &App, backups: &BackupService, now_ms: u64) -> Read<Option<Exp
     Ok(clock::pause(view, now_ms)?.or(waits.then_some(ExpiryPause::BackupTarget)))
 }
 
-/// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start.
+/// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start or change of leader.
 fn waits_for_target(view: &dyn View, backups: &BackupService) -> Read<bool> {
     let Some(state) = retention::state(view)? else { return Ok(false) };
-    Ok(state.requested_ms < backups.opened_ms() && backups.list_check()? == ListCheck::Failed)
+    Ok(state.requested_ms < backups.role_since_ms() && backups.list_check()? == ListCheck::Failed)
 }
 
 fn task(view: &dyn View, now_ms: u64, may_run: bool) -> Read<Option<Task>> {

@@ -10,6 +10,7 @@ use holdfast_base::ops::page_cache::{Buffer, Passed};
 use tokio::runtime::Handle;
 
 use super::{Buffers, TargetError, fill, not_answered};
+use crate::is_bad_sector;
 
 /// A buffer and the number of bytes in it; none at the end of the file.
 type Piece = (Buffer, usize);
@@ -23,6 +24,8 @@ pub(in super::super) struct FolderRead {
     /// Bytes of the piece that were given away.
     given: usize,
     is_at_end: bool,
+    /// The system's code for a bad sector, which every further read repeats.
+    bad_sector: Option<i32>,
 }
 
 impl FolderRead {
@@ -36,17 +39,24 @@ impl FolderRead {
         let (file, shared) = (folder.join(path), buffers.clone());
         runtime.spawn_blocking(move || read_ahead(file, &pieces, &shared));
         let (piece, buffers) = (Piece::default(), buffers.clone());
-        let mut read = Self { ahead, buffers, timeout, piece, given: 0, is_at_end: false };
+        let mut read = Self { ahead, buffers, timeout, piece, given: 0, is_at_end: false, bad_sector: None };
         match read.next() {
             Ok(()) => Ok(read),
+            // The file is damaged and not the target away, as if it had failed further on.
+            Err(error) if is_bad_sector(&error) => Ok(read),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Err(TargetError::NotFound(path.to_owned())),
             Err(error) => Err(TargetError::from_system("read", path, &error)),
         }
     }
 
     fn next(&mut self) -> io::Result<()> {
+        if let Some(code) = self.bad_sector {
+            return Err(io::Error::from_raw_os_error(code));
+        }
         let piece = match self.ahead.recv_timeout(self.timeout) {
-            Ok(piece) => piece?,
+            Ok(piece) => {
+                piece.inspect_err(|error| self.bad_sector = error.raw_os_error().filter(|_| is_bad_sector(error)))?
+            }
             Err(RecvTimeoutError::Timeout) => {
                 return Err(io::Error::new(io::ErrorKind::TimedOut, not_answered(self.timeout)));
             }

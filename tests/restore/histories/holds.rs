@@ -178,8 +178,15 @@ async fn no_node_of_a_cluster_calls_an_export_complete_before_the_leader_has_com
     run(&cluster.nodes[leader], "backup now disk").await;
     until("the follower calls an export complete", async || is_complete(follower).await.then_some(())).await;
     // The other nodes may have been rolled back since, so each new leader compares again.
+    run(&cluster.nodes[leader], "retention run --confirm").await;
+    // The request must be older than the node's last tick as a follower.
+    tokio::time::sleep(std::time::Duration::from_secs(3)).await;
     std::fs::rename(&disk, &away).unwrap();
     run(&cluster.nodes[leader], &format!("cluster transfer {}", follower + 1)).await;
+    let is_paused = async || {
+        cluster.person(follower, &cluster.owner).api.get("/admin/retention").await.json()["paused"] == "backup_target"
+    };
+    until("expiry pauses", async || is_paused().await.then_some(())).await;
     assert_eq!((is_complete(leader).await, is_complete(follower).await), (false, false));
 }
 
@@ -191,6 +198,9 @@ async fn a_damaged_manifest_of_the_servers_own_history_is_no_rollback() {
     office.say("second").await;
     let manifest = office.folder().join(format!("manifests/{}.json", office.back_up(false).await));
     std::fs::write(manifest, "{").unwrap();
+    // It stays damaged after the next backup, which must not count as an unmounted disk.
+    refused(&office.server, "backup verify disk").await;
+    office.back_up(true).await;
     office.snapshot(false).await;
     let counsel = Counsel::new().await;
     until("an export is called complete", async || {
