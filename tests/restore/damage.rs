@@ -226,6 +226,21 @@ async fn a_bad_sector_is_damage() {
 }
 
 #[tokio::test]
+async fn a_bad_sector_in_a_manifest_or_a_marker_stops_no_backup() {
+    let backed_up = BackedUp::new().await;
+    backed_up.owner.say(&backed_up.channel, "later").await;
+    back_up_on(&backed_up.owner.api, "disk", false).await;
+    let marker = std::fs::read_dir(backed_up.path("disk/markers")).unwrap().next().unwrap().unwrap().path();
+    for path in [backed_up.path(&format!("disk/manifests/{}.json", backed_up.backup)), marker] {
+        std::fs::remove_file(&path).unwrap();
+        std::os::unix::fs::symlink("/proc/self/mem", path).unwrap();
+    }
+    let failed = backed_up.server.command(&["backup", "verify", "disk"]).run().await;
+    assert!(format!("{:?}", failed.expect(1)).contains("part_damaged"), "{failed:?}");
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
 async fn a_damaged_manifest_or_list_is_noted_and_hides_no_damaged_file() {
     for folder in ["manifests", "blob-lists"] {
         let backed_up = BackedUp::new().await;

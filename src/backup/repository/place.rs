@@ -57,17 +57,25 @@ pub trait Place: Send + Sync {
         None
     }
 
-    /// Reads a small file as a whole.
+    /// Reads a small file as a whole. One that has a bad sector at two attempts is empty, and so damaged for every reader.
     ///
     /// # Errors
     /// As [`open`](Place::open); [`TargetError::TooLarge`] when it has more than `bytes_max` bytes.
     fn read(&self, path: &str, bytes_max: usize) -> Result<Vec<u8>, TargetError> {
-        let mut bytes = Vec::new();
-        self.open(path)?.take(bytes_max as u64 + 1).read_to_end(&mut bytes).map_err(|source| TargetError::Io {
-            op: "read",
-            path: path.to_owned(),
-            source,
-        })?;
+        let mut has_failed = false;
+        let bytes = loop {
+            let mut bytes = Vec::new();
+            match self.open(path)?.take(bytes_max as u64 + 1).read_to_end(&mut bytes) {
+                Ok(_) => break bytes,
+                Err(error) if holdfast_targets::is_bad_sector(&error) && self.size(path)?.is_some() => {
+                    if std::mem::replace(&mut has_failed, true) {
+                        tracing::error!(%error, path, "a file on a backup target cannot be read");
+                        break Vec::new();
+                    }
+                }
+                Err(source) => return Err(TargetError::Io { op: "read", path: path.to_owned(), source }),
+            }
+        };
         if bytes.len() > bytes_max {
             return Err(TargetError::TooLarge { path: path.to_owned(), bytes_max });
         }

@@ -12,6 +12,8 @@ use crate::manifest::ManifestError;
 use crate::repository::Place;
 use crate::target::TargetError;
 
+const UNREADABLE: &str = "it cannot be read";
+
 /// Why a restore was refused or ended early. The destination is as it was.
 #[derive(Debug)]
 pub enum RestoreError {
@@ -236,20 +238,29 @@ impl RestoreError {
         Self::is_code_of_damage(self.code())
     }
 
-    /// The same for an error's code, as in a drill's report.
+    /// The same for an error's code, as in a drill's report. A flipped bit can make a manifest look too new.
     #[must_use]
     pub fn is_code_of_damage(code: &str) -> bool {
         code.starts_with("part_")
             || matches!(
                 code.strip_prefix("manifest_"),
-                Some("malformed" | "bad_signature" | "misnamed" | "missing" | "exchanged")
+                Some("malformed" | "too_new" | "bad_signature" | "misnamed" | "missing" | "exchanged")
             )
+    }
+
+    /// Whether another attempt may succeed, so that what was fetched is worth keeping.
+    pub(super) fn may_pass(&self) -> bool {
+        matches!(self, Self::Target(_))
+            || matches!(self, Self::PartDamaged { what, .. } if what.starts_with(UNREADABLE))
     }
 
     /// For a stored file whose reading has broken off. A bad sector is damage, unless the whole disk has gone.
     pub(super) fn unreadable(place: &dyn Place, path: &str, source: io::Error) -> Self {
         if holdfast_targets::is_bad_sector(&source) && matches!(place.size(path), Ok(Some(_))) {
-            return Self::damaged(path, source);
+            return Self::damaged(
+                path,
+                format!("{UNREADABLE} ({source}); if the disk was only disconnected, try again"),
+            );
         }
         Self::Target(TargetError::Io { op: "read", path: path.to_owned(), source })
     }

@@ -342,7 +342,7 @@ fn build_and_place(
     // The lists are read last, because a server in use may place a hold meanwhile.
     let opened = build_and_open(&source, &checked, staging.dir())
         .and_then(|opened| Ok((opened, retention::Lists::find(options, &checked.plan)?)));
-    if matches!(opened, Err(RestoreError::Target(_))) {
+    if opened.as_ref().is_err_and(RestoreError::may_pass) {
         staging.keep();
     }
     let (opened, mut lists) = opened?;

@@ -367,10 +367,10 @@ impl Look {
         }
     }
 
-    /// Whether a backup that was made since this time, in Unix milliseconds, has records that the server has lost.
-    pub(super) fn has_loss_since(&self, since_ms: u64) -> bool {
+    /// Whether a backup that was made within these times, in Unix milliseconds, has records that the server has lost.
+    pub(super) fn has_loss(&self, times: std::ops::Range<u64>) -> bool {
         let lost = self.losses.iter().filter(|loss| loss.kind == LossKind::Lost).map(|loss| &loss.finished_ms);
-        lost.chain(&self.unreadable_losses_ms).any(|at_ms| (since_ms..holdfast_base::clock::now_ms()).contains(at_ms))
+        lost.chain(&self.unreadable_losses_ms).any(|at_ms| times.contains(at_ms))
     }
 
     /// What is known after a look has failed.

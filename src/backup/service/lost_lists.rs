@@ -1,5 +1,6 @@
 //! Applies what a target's retention list has and this server has lost, before the list is replaced.
 
+use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, Command, Envelope};
 use holdfast_core::keys::Key;
 use holdfast_core::retention::commands::Action;
@@ -102,7 +103,7 @@ impl BackupService {
     pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
         let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
         let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        if look.has_loss_since(state.restored_ms)
+        if look.has_loss(state.restored_ms..now_ms())
             && node.leads()
             && holdfast_core::machine::has_fifth_rules(node.projection())?
         {
@@ -111,6 +112,16 @@ impl BackupService {
             drop(node.propose(&Envelope { actor: Some(Actor::system()), command }).await);
         }
         Ok(())
+    }
+
+    /// Whether a target shows a rollback that the state does not record: an update is not accepted yet, or the clock is behind it.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn has_unrecorded_loss(&self) -> std::result::Result<bool, ViewError> {
+        let Some(state) = retention::state(self.0.options.node.projection())? else { return Ok(false) };
+        let held = self.0.held.lock();
+        Ok(held.values().filter_map(|held| held.look.as_ref()).any(|look| look.has_loss(state.restored_ms..u64::MAX)))
     }
 
     /// Finds lost records for a new leader while a job keeps it from looking at the target.

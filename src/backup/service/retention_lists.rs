@@ -198,7 +198,7 @@ impl BackupService {
                 // A new backup on an unmounted disk hides the list that matters.
                 (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
                 // Until an update is accepted, the state cannot record a rollback.
-                (_, Some(look)) if restored_ms.is_some_and(|since_ms| look.has_loss_since(since_ms)) => {
+                (_, Some(look)) if restored_ms.is_some_and(|since_ms| look.has_loss(since_ms..now_ms())) => {
                     ListCheck::Failed
                 }
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {

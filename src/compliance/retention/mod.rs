@@ -89,7 +89,7 @@ pub async fn run(app: &App, backups: &BackupService) {
         let epoch = view.applied().epoch;
         let is_checked = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
         let may_run = is_checked().unwrap_or(false);
-        if may_run {
+        if may_run && matches!(backups.has_unrecorded_loss(), Ok(false)) {
             app.group.exclude_rollback(epoch);
         }
         let outcome = match task(view, now_ms(), may_run) {
