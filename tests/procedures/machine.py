@@ -19,6 +19,8 @@ from report import PATIENCE_SECONDS, Failure, NotYet, require, trace
 
 # Longer than a cluster waits for a commit.
 REQUEST_SECONDS = 8
+# Exports and backups run at a low priority: beside eight busy seeds, they get about 2 % of a core.
+COMMAND_SECONDS = 5 * PATIENCE_SECONDS
 ENVIRONMENT = {"PATH": os.environ["PATH"], "HOLDFAST_TEST_SMALL_LIMITS": "1"}
 CONFIG = """\
 [server]
@@ -134,7 +136,7 @@ class Machine:
             command = self.command = subprocess.Popen(line, stdout=pipe, stderr=pipe, text=True, env=ENVIRONMENT)
         shown = f"{self}$ holdfast {' '.join(str(arg)[:32] for arg in args)}"
         try:
-            output, errors = command.communicate(timeout=PATIENCE_SECONDS)
+            output, errors = command.communicate(timeout=COMMAND_SECONDS)
         except subprocess.TimeoutExpired:
             raise Failure(f"{shown} does not end") from None
         if command.returncode:
