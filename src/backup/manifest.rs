@@ -396,6 +396,9 @@ impl Manifest {
         }
         let head: Head = serde_json::from_slice(bytes).map_err(malformed)?;
         if head.format == 0 || head.format > MANIFEST_FORMAT {
+            if Self::was_signed_in_a_known_format(bytes) {
+                return Err(ManifestError::BadSignature);
+            }
             return Err(ManifestError::TooNew { format: head.format, program: head.program });
         }
         let manifest: Self = serde_json::from_slice(bytes).map_err(malformed)?;
@@ -407,6 +410,15 @@ impl Manifest {
             return Err(ManifestError::Malformed(format!("{} is no path in a repository", part.path.escape_default())));
         }
         Ok((manifest, fingerprint))
+    }
+
+    /// Whether only the format's number has changed, as by a flipped bit.
+    fn was_signed_in_a_known_format(bytes: &[u8]) -> bool {
+        let Ok(manifest) = serde_json::from_slice::<Self>(bytes) else { return false };
+        (1..=MANIFEST_FORMAT).any(|format| {
+            let signed = Self { format, ..manifest.clone() }.unsigned_bytes();
+            signed.is_ok_and(|signed| check_signature(&manifest.signer, &signed, &manifest.signature).is_ok())
+        })
     }
 }
 

@@ -1,5 +1,7 @@
 //! `backup/unreported-damage/`: damage that was found on a backup target and could not be recorded there. Every data node keeps a copy,
 //! because any of them may make the next backup. It is not in the log: a standby finds damage too, and a restore must not undo it.
+//!
+//! A finding is an empty file named `NAME.TIME`, which a disk without free blocks still takes.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -7,27 +9,26 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use futures_util::future::join_all;
-use holdfast_base::ops::durable_file::create_private_dir;
+use holdfast_base::ops::durable_file::{create_private_dir, create_private_file, sync_dir};
 use holdfast_core::failover::Member;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use crate::bootstrap::blocking;
 use crate::limits::FINDINGS_SHARED_MAX;
-use crate::rejoin::{read_json, write_json};
 use crate::service::Group;
 use crate::wire::Question;
 
 /// The request and the response each have the sender's newest findings.
 pub(crate) const FINDINGS_PATH: &str = "/node/findings";
 
-/// The findings that a full disk has refused, by folder and name. Held from reading a finding to replacing it.
+/// The findings that the disk has refused, by folder and name. Held from reading a finding to replacing it.
 static UNSTORED: Mutex<BTreeMap<PathBuf, BTreeMap<String, u64>>> = Mutex::new(BTreeMap::new());
 
 /// Damage on a backup target.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    /// Identifies the target's content. It is the name of the finding's file.
+    /// Identifies the target's content.
     pub name: String,
     /// When the damage was found, in Unix milliseconds.
     pub at_ms: u64,
@@ -51,8 +52,26 @@ impl Findings {
         Self(data.join("backup").join("unreported-damage"))
     }
 
-    fn read(&self, name: &str) -> Option<u64> {
-        read_json(&self.0.join(name)).ok().flatten()
+    /// Creates the folder while the disk has room for it.
+    pub fn prepare(&self) {
+        // `add` tries again, and reports the error.
+        drop(create_private_dir(&self.0));
+    }
+
+    /// The time of the latest stored finding of each name.
+    fn stored(&self) -> io::Result<BTreeMap<String, u64>> {
+        let entries = match std::fs::read_dir(&self.0) {
+            Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => Vec::new(),
+            entries => entries?.collect::<io::Result<Vec<_>>>()?,
+        };
+        let parse = |entry: &std::fs::DirEntry| {
+            let file = entry.file_name();
+            let (name, at_ms) = file.to_str()?.split_once('.')?;
+            Some((name.to_owned(), at_ms.parse::<u64>().ok()?))
+        };
+        let mut all = Vec::from_iter(entries.iter().filter_map(parse));
+        all.sort_unstable();
+        Ok(BTreeMap::from_iter(all))
     }
 
     /// All of them, the newest first.
@@ -60,15 +79,11 @@ impl Findings {
     /// # Errors
     /// The folder cannot be listed.
     pub fn all(&self) -> io::Result<Vec<Finding>> {
-        // The disk may have room again.
+        // The disk may take them again.
         drop(self.add(&[]));
-        let unstored = UNSTORED.lock().get(&self.0).cloned().unwrap_or_default();
-        let entries = match std::fs::read_dir(&self.0) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound || !unstored.is_empty() => Vec::new(),
-            entries => entries?.collect::<io::Result<Vec<_>>>()?,
-        };
-        let names = entries.iter().filter_map(|entry| entry.file_name().into_string().ok());
-        let mut latest = BTreeMap::from_iter(names.filter_map(|name| self.read(&name).map(|at_ms| (name, at_ms))));
+        let folders = UNSTORED.lock();
+        let unstored = folders.get(&self.0).cloned().unwrap_or_default();
+        let mut latest = if unstored.is_empty() { self.stored()? } else { self.stored().unwrap_or_default() };
         latest.extend(unstored);
         let mut all = Vec::from_iter(latest.into_iter().map(|(name, at_ms)| Finding { name, at_ms }));
         all.sort_unstable_by_key(|finding| Reverse(finding.at_ms));
@@ -81,15 +96,22 @@ impl Findings {
     /// The folder cannot be written. The process then keeps them until it can.
     pub fn add(&self, findings: &[Finding]) -> io::Result<()> {
         let mut folders = UNSTORED.lock();
-        let unstored = folders.entry(self.0.clone()).or_default();
+        let (unstored, stored) = (folders.entry(self.0.clone()).or_default(), self.stored().unwrap_or_default());
         for one in findings.iter().filter(|one| !one.name.is_empty() && one.name.chars().all(Finding::allows)) {
-            if unstored.get(&one.name).copied().or_else(|| self.read(&one.name)) < Some(one.at_ms) {
+            if unstored.get(&one.name).or_else(|| stored.get(&one.name)) < Some(&one.at_ms) {
                 unstored.insert(one.name.clone(), one.at_ms);
             }
         }
         while let Some(first) = unstored.first_entry() {
+            let path = |at_ms: &u64| self.0.join(format!("{}.{at_ms}", first.key()));
             create_private_dir(&self.0)?;
-            write_json(&self.0.join(first.key()), first.get())?;
+            if !path(first.get()).exists() {
+                create_private_file(&path(first.get()))?.sync_all()?;
+            }
+            sync_dir(&self.0)?;
+            if let Some(earlier) = stored.get(first.key()).filter(|at_ms| *at_ms < first.get()) {
+                drop(std::fs::remove_file(path(earlier)));
+            }
             first.remove();
         }
         Ok(())
@@ -128,8 +150,12 @@ impl Group {
     /// Exchanges findings with the data nodes that respond, and returns when both sides have stored them. A node that is away gets them
     /// when it returns. Blocks, and needs no runtime.
     pub fn share_findings(&self) {
+        let peers = self.reached_peers();
+        if peers.is_empty() {
+            return;
+        }
         match tokio::runtime::Builder::new_current_thread().enable_all().build() {
-            Ok(runtime) => runtime.block_on(self.exchange_findings(self.reached_peers(), false)),
+            Ok(runtime) => runtime.block_on(self.exchange_findings(peers, false)),
             Err(error) => tracing::error!(%error, "cannot tell the other nodes about damaged backups"),
         }
     }
@@ -147,7 +173,8 @@ mod tests {
         findings.add(&[finding("a-1", 5), finding("b-1", 7), finding("../c", 9), finding("", 9)]).unwrap();
         findings.add(&[finding("a-1", 8), finding("b-1", 6)]).unwrap();
         assert_eq!(findings.all().unwrap(), [finding("a-1", 8), finding("b-1", 7)]);
-        assert!(!data.path().join("backup/c").exists());
+        assert_eq!(std::fs::read_dir(&findings.0).unwrap().count(), 2);
+        assert!(!data.path().join("backup/c.9").exists());
     }
 
     #[test]
@@ -159,6 +186,6 @@ mod tests {
         assert_eq!(findings.all().unwrap(), found);
         std::fs::remove_file(data.path().join("backup")).unwrap();
         assert_eq!(findings.all().unwrap(), found);
-        assert_eq!(findings.read("a-1"), Some(5));
+        assert_eq!(std::fs::read(findings.0.join("a-1.5")).unwrap(), b"");
     }
 }

@@ -21,6 +21,17 @@ async fn an_export_fails_before_chat_does(owner: &Person, disk: &SmallDisk) {
     std::fs::remove_file(filler).unwrap();
 }
 
+#[test]
+fn a_full_disk_takes_the_record_of_a_damaged_backup() {
+    use holdfast_replication::{Finding, Findings};
+    let disk = SmallDisk::mount(1);
+    let findings = Findings::of(disk.path());
+    findings.prepare();
+    disk.leave(0);
+    std::fs::write(disk.path().join("more"), "x").unwrap_err();
+    findings.add(&[Finding { name: "disk".to_owned(), at_ms: 5 }]).unwrap();
+}
+
 #[tokio::test]
 async fn the_files_of_a_restore_leave_room_for_messages_on_a_full_disk() {
     let (disk, repository) = (SmallDisk::mount(600), tempfile::tempdir().unwrap());

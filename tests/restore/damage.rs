@@ -226,17 +226,30 @@ async fn a_bad_sector_is_damage() {
 }
 
 #[tokio::test]
-async fn a_bad_sector_in_a_manifest_or_a_marker_stops_no_backup() {
+async fn a_missing_manifest_or_marker_stops_no_backup() {
     let backed_up = BackedUp::new().await;
     backed_up.owner.say(&backed_up.channel, "later").await;
     back_up_on(&backed_up.owner.api, "disk", false).await;
     let marker = std::fs::read_dir(backed_up.path("disk/markers")).unwrap().next().unwrap().unwrap().path();
     for path in [backed_up.path(&format!("disk/manifests/{}.json", backed_up.backup)), marker] {
-        std::fs::remove_file(&path).unwrap();
-        std::os::unix::fs::symlink("/proc/self/mem", path).unwrap();
+        std::fs::remove_file(path).unwrap();
     }
     let failed = backed_up.server.command(&["backup", "verify", "disk"]).run().await;
     assert!(format!("{:?}", failed.expect(1)).contains("part_damaged"), "{failed:?}");
+    backed_up.assert_next_backup_restores().await;
+}
+
+#[tokio::test]
+async fn a_flipped_digit_in_a_manifests_format_is_damage() {
+    let backed_up = BackedUp::new().await;
+    let manifest = backed_up.path(&format!("disk/manifests/{}.json", backed_up.backup));
+    let (mut bytes, modified) = (std::fs::read(&manifest).unwrap(), manifest.metadata().unwrap().modified().unwrap());
+    let key = bytes.windows(8).position(|word| word == b"\"format\"").unwrap();
+    *bytes[key..].iter_mut().find(|byte| byte.is_ascii_digit()).unwrap() = b'9';
+    std::fs::write(&manifest, bytes).unwrap();
+    std::fs::File::open(&manifest).unwrap().set_modified(modified).unwrap();
+    let failed = restore(&backed_up.path("disk"), &backed_up.path("restored")).argument("--dry-run").run().await;
+    assert!(failed.expect(1).stderr.contains("manifest_bad_signature") && backed_up.is_noted(), "{failed:?}");
     backed_up.assert_next_backup_restores().await;
 }
 

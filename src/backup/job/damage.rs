@@ -1,9 +1,10 @@
 //! Damage that a verification or a drill found on a target, kept in the repository's scratch folder until a backup has replaced it.
 
-use std::collections::HashSet;
-use std::path::Path;
+use std::collections::{BTreeMap, HashSet};
+use std::path::{Path, PathBuf};
 
 use holdfast_base::workers;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use crate::error::BackupError;
@@ -15,8 +16,11 @@ use crate::target::TargetError;
 
 const FILE: &str = "damage.json";
 
+/// What a full disk has refused, by folder. After a restart, the target's markers and the node's findings bring it back.
+static UNSTORED: Mutex<BTreeMap<PathBuf, Damage>> = Mutex::new(BTreeMap::new());
+
 /// What is wrong on a target.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Damage {
     /// What was found, for people.
     pub(crate) text: String,
@@ -35,12 +39,17 @@ pub(crate) struct Damage {
 
 impl Damage {
     pub(crate) fn read(scratch: &Path) -> Option<Self> {
-        crate::scratch::read(scratch, FILE)
+        let unstored = UNSTORED.lock().get(scratch).cloned();
+        unstored.or_else(|| crate::scratch::read(scratch, FILE))
     }
 
     pub(crate) fn write(&self, scratch: &Path) {
-        if let Err(error) = crate::scratch::write(scratch, FILE, self) {
-            tracing::warn!(%error, "the damage of a backup could not be noted");
+        match crate::scratch::write(scratch, FILE, self) {
+            Ok(()) => drop(UNSTORED.lock().remove(scratch)),
+            Err(error) => {
+                tracing::warn!(%error, "the damage of a backup could not be noted");
+                UNSTORED.lock().insert(scratch.to_owned(), self.clone());
+            }
         }
     }
 
@@ -50,6 +59,7 @@ impl Damage {
     }
 
     pub(crate) fn clear(scratch: &Path) {
+        UNSTORED.lock().remove(scratch);
         // If it stays, the next backup verifies the target once more.
         drop(std::fs::remove_file(scratch.join(FILE)));
     }

@@ -238,13 +238,13 @@ impl RestoreError {
         Self::is_code_of_damage(self.code())
     }
 
-    /// The same for an error's code, as in a drill's report. A flipped bit can make a manifest look too new.
+    /// The same for an error's code, as in a drill's report.
     #[must_use]
     pub fn is_code_of_damage(code: &str) -> bool {
         code.starts_with("part_")
             || matches!(
                 code.strip_prefix("manifest_"),
-                Some("malformed" | "too_new" | "bad_signature" | "misnamed" | "missing" | "exchanged")
+                Some("malformed" | "bad_signature" | "misnamed" | "missing" | "exchanged")
             )
     }
 

@@ -7,6 +7,7 @@ mod moments;
 mod places;
 mod resume;
 mod texts;
+mod unreliable;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
