@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -21,6 +20,7 @@ use crate::invitations;
 use crate::keepers::Counters;
 use crate::limits::{NODE_EXCHANGE_LOOK_MS, NODE_EXCHANGE_MS, PEER_SURVEY_MS_MAX, SPLIT_SHOWN_MS};
 use crate::policy::{Policies, PolicyStore};
+use crate::rollback_check::{RollbackCheck, Verdict};
 use crate::service::Group;
 use crate::virtual_ip::{AddressReport, VirtualIp};
 use crate::wire::Question;
@@ -54,8 +54,7 @@ struct NodeReport {
     ca_pem: String,
     scrub: Option<NodeScrub>,
     virtual_ip: Option<AddressReport>,
-    /// The last epoch whose leader has found that the data is not a rolled-back copy; 0: none.
-    checked_epoch: u64,
+    rollback_check: Verdict,
 }
 
 /// This node's side of the exchange.
@@ -66,9 +65,9 @@ pub(crate) struct Exchange {
     pub(crate) policies: PolicyStore,
     pub(crate) virtual_ip: VirtualIp,
     pub(crate) peer_tail: crate::merging::PeerTail,
+    pub(crate) rollback_check: RollbackCheck,
     tls: OnceLock<ServerTls>,
     scrub: Mutex<Option<NodeScrub>>,
-    checked_epoch: AtomicU64,
     targets: Mutex<BTreeMap<String, TargetAccess>>,
     /// The nodes on the other side of a forced recovery, and when they were last seen.
     rivals: Mutex<Option<(Instant, Vec<Member>)>>,
@@ -127,7 +126,7 @@ impl Group {
                     ca_pem,
                     scrub,
                     virtual_ip: Some(exchange.virtual_ip.report.lock().clone()),
-                    checked_epoch: exchange.checked_epoch.load(Ordering::Relaxed),
+                    rollback_check: exchange.rollback_check.verdict(),
                 })
                 .ok()
             }
@@ -179,7 +178,7 @@ impl Group {
         let policies = reports.values_mut().map(|report| std::mem::take(&mut report.policies)).collect();
         for report in reports.values() {
             self.context.keepers.merge(&report.unmerged);
-            self.exclude_rollback(report.checked_epoch);
+            self.context.exchange.rollback_check.merge(report.rollback_check, self.node.projection().applied().epoch);
         }
         *self.context.exchange.reports.lock() = reports;
         let context = self.context.clone();
@@ -224,19 +223,6 @@ impl Group {
     #[must_use]
     pub fn scrub_reports(&self) -> Vec<NodeScrub> {
         self.context.exchange.reports.lock().values().filter_map(|report| report.scrub.clone()).collect()
-    }
-
-    /// Notes that the leader of `epoch` has compared the data with the backup targets. The nodes pass this on while the epoch lasts.
-    pub fn exclude_rollback(&self, epoch: u64) {
-        if epoch == self.node.projection().applied().epoch {
-            self.context.exchange.checked_epoch.store(epoch, Ordering::Relaxed);
-        }
-    }
-
-    /// Whether the present leader has done that. The other nodes may have been rolled back since an earlier one did.
-    #[must_use]
-    pub fn is_rollback_excluded(&self) -> bool {
-        self.context.exchange.checked_epoch.load(Ordering::Relaxed) == self.node.projection().applied().epoch
     }
 
     /// Sets what this node reports of the backup targets, by name.

@@ -9,7 +9,7 @@
 //! | `contacts`, `peer_port`, `pulse` | where everybody is; whether this node still moves |
 //! | `bootstrap`, `rejoin`, `fork`, `quarantine`, `salvage` | a new standby; a diverged tail |
 //! | `files`, `uploads`, `copies` | files and uploads on both data nodes |
-//! | `exchange`, `policy`, `invitations`, `addresses`, `findings` | what nodes keep and compare outside the log |
+//! | `exchange`, `policy`, `invitations`, `addresses`, `findings`, `rollback_check` | what nodes keep and compare outside the log |
 //!
 //! Must never decide who is active or what may be acknowledged: that is `core::failover`. Whatever a peer sends is
 //! bounded before it is allocated, and is never trusted to be well-formed.
@@ -57,6 +57,7 @@ mod rebase;
 mod rejoin;
 mod renewal;
 mod report;
+mod rollback_check;
 mod room;
 mod salvage;
 mod service;

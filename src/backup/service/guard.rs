@@ -5,6 +5,7 @@ use holdfast_base::clock::now_ms;
 use holdfast_base::ops::restore_purpose;
 use holdfast_core::rows::BackupTarget;
 use holdfast_core::view::ViewError;
+use holdfast_replication::Findings;
 use tokio_util::sync::CancellationToken;
 
 use super::inventory::Inventory;
@@ -64,6 +65,7 @@ impl BackupService {
         let scratch = self.scratch(&target.name);
         survey.remember(&scratch, None);
         self.mark_identity(repository, survey);
+        Findings::of(&self.0.options.data).prepare();
         damage::follow_markers(survey, &scratch, &self.0.options.data);
         if let Err(error) = self.pass_on_findings(repository, survey) {
             tracing::warn!(%error, target = target.name, "cannot tell the other nodes about a damaged backup");
@@ -140,8 +142,8 @@ impl BackupService {
     /// Gives up the records that only a history's backups have, so that retention applies to them. `records` must be their count.
     ///
     /// # Errors
-    /// [`ServiceError::Refused`] if the history has no such records, the count differs, a legal hold is lost with them, or this server may
-    /// be a copy.
+    /// [`ServiceError::Refused`] if the history has no such records, the count differs, a legal hold is lost with them, the rollback
+    /// cannot be recorded, or this server may be a copy.
     pub async fn accept_loss(&self, target: &str, history: String, records: u64) -> Result<(), ServiceError> {
         self.require_no_rehearsal()?;
         let service = self.clone();
@@ -168,6 +170,7 @@ impl BackupService {
                             hold again first: they stay pinned until it is released";
                 return Err(refused("loss_has_hold", text));
             }
+            service.require_recorded(survey, loss)?;
             let [first, last] = [loss.first, loss.last].map(|at| survey.contents.listed[at].name.clone());
             let own = survey.current().and_then(|history| survey.contents.manifest(history.tip()));
             let (folder, applied) = (of.folder.clone(), survey.server.applied);
@@ -178,6 +181,20 @@ impl BackupService {
         .await?;
         // The marker is stored; only the alarm may end later.
         drop(self.look_again(target, |_| Ok(())).await);
+        Ok(())
+    }
+
+    /// An accepted loss no longer shows the rollback, so the state has to record it first. Blocks.
+    fn require_recorded(&self, survey: &Survey, loss: &Loss) -> Result<(), ServiceError> {
+        let lost = survey.contents.manifest(loss.last).filter(|_| loss.kind == LossKind::Lost);
+        if let Some(lost) = lost
+            && self.is_unrecorded(lost.finished_ms).map_err(ServiceError::State)?
+            && !tokio::runtime::Handle::current().block_on(self.record_rollback()).map_err(ServiceError::State)?
+        {
+            let text = "the server has not recorded this rollback, so e-discovery exports would be called complete. Accept a pending \
+                        update first, and run this on the active node";
+            return Err(refused("loss_not_recorded", text));
+        }
         Ok(())
     }
 

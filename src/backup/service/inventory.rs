@@ -54,14 +54,17 @@ fn medium(target: &BackupTarget) -> String {
         Some(BackupPlace::Directory(place)) => rustix::fs::statvfs(place.path.as_str()).map_or(0, |found| found.f_fsid),
         _ => 0,
     };
-    let address = match &target.place {
+    blake3::hash(format!("{disk} {}", address(target)).as_bytes()).to_hex().to_string()
+}
+
+pub(super) fn address(target: &BackupTarget) -> String {
+    match &target.place {
         Some(BackupPlace::Directory(place)) => place.path.clone(),
         Some(BackupPlace::S3(place)) => format!("{}/{}/{}", place.endpoint, place.bucket, place.prefix),
         Some(BackupPlace::Webdav(place)) => place.url.clone(),
         Some(BackupPlace::Sftp(place)) => format!("{}:{}", place.host, place.path),
         None => String::new(),
-    };
-    blake3::hash(format!("{disk} {address}").as_bytes()).to_hex().to_string()
+    }
 }
 
 impl Disk {
@@ -119,7 +122,7 @@ fn open_losses(survey: &Survey) -> impl Iterator<Item = &Loss> {
 }
 
 impl Inventory {
-    fn read(scratch: &Path) -> Self {
+    pub(super) fn read(scratch: &Path) -> Self {
         crate::scratch::read(scratch, FILE).unwrap_or_default()
     }
 

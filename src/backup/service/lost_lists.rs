@@ -14,8 +14,8 @@ use super::look::Look;
 use crate::BackupError;
 use crate::crypt::read_identities;
 use crate::manifest::time_of;
-use crate::repository::Place;
 use crate::repository::survey::{Survey, Verdict};
+use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
 use crate::retention_list::{Origin, RetentionList, newest_first};
 
@@ -103,15 +103,24 @@ impl BackupService {
     pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
         let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
         let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        if look.has_loss(state.restored_ms..now_ms())
-            && node.leads()
-            && holdfast_core::machine::has_fifth_rules(node.projection())?
-        {
-            let command = Some(Action::Reinstate(Manifest::default()).into());
+        if look.has_loss(state.restored_ms..now_ms()) && node.leads() {
             // The next tick tries again.
-            drop(node.propose(&Envelope { actor: Some(Actor::system()), command }).await);
+            self.record_rollback().await?;
         }
         Ok(())
+    }
+
+    /// Pauses expiry, and ends the completeness of exports at the present time. Returns whether the state has recorded that.
+    pub(super) async fn record_rollback(&self) -> std::result::Result<bool, ViewError> {
+        let (node, command) = (&self.0.options.node, Some(Action::Reinstate(Manifest::default()).into()));
+        let envelope = Envelope { actor: Some(Actor::system()), command };
+        Ok(holdfast_core::machine::has_fifth_rules(node.projection())?
+            && node.propose(&envelope).await.is_ok_and(|answer| answer.outcome.is_ok()))
+    }
+
+    /// Whether the state lacks the record of a rollback that lost a backup of this time.
+    pub(super) fn is_unrecorded(&self, finished_ms: u64) -> std::result::Result<bool, ViewError> {
+        Ok(retention::state(self.0.options.node.projection())?.is_some_and(|state| state.restored_ms <= finished_ms))
     }
 
     /// Whether a target shows a rollback that the state does not record: an update is not accepted yet, or the clock is behind it.
@@ -124,15 +133,21 @@ impl BackupService {
         Ok(held.values().filter_map(|held| held.look.as_ref()).any(|look| look.has_loss(state.restored_ms..u64::MAX)))
     }
 
-    /// Finds lost records for a new leader while a job keeps it from looking at the target.
+    /// Finds lost records for a new leader while a job holds the target's lane. It writes nothing, so the inventory is the stored one.
     pub(super) async fn look_for_losses(self, target: String) {
-        let found = self.with_survey(&target, |_, survey| Ok(Look::of(survey, Inventory::default(), None))).await;
+        let (scratch, signer) = (self.scratch(&target), self.signer().ok().flatten());
+        let look =
+            move |_: &Repository, survey: &Survey| Ok(Look::of(survey, Inventory::read(&scratch), signer.as_deref()));
+        let found = self.with_survey(&target, look).await;
         let mut held = self.0.held.lock();
         let Some(held) = held.get_mut(&target) else { return };
         held.looking = false;
-        if let (Ok(new), Some(look)) = (found, held.look.as_mut().map(std::sync::Arc::make_mut)) {
-            (look.leader_epoch, look.losses, look.unreadable_losses_ms) =
-                (new.leader_epoch, new.losses, new.unreadable_losses_ms);
+        let old = held.look.clone().unwrap_or_default();
+        // The job may have ended with a later look.
+        if let Ok(new) = found
+            && new.leader_epoch != old.leader_epoch
+        {
+            held.look = Some(std::sync::Arc::new(Look { at_ms: old.at_ms, on_data_disk: old.on_data_disk, ..new }));
         }
     }
 

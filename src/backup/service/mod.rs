@@ -520,6 +520,7 @@ impl BackupService {
         let (plan, _) = Plan::new(&settings, &organisation.time_zone);
         self.0.held.lock().retain(|name, _| settings.targets.iter().any(|target| target.name == *name));
         self.report_targets();
+        self.0.options.pair.track_uncompared_targets(self.targets_to_compare()?).await;
         for target in settings.targets.iter().filter(|target| target.enabled) {
             self.look_if_old(target, now);
             if self.is_rehearsal() {
@@ -566,7 +567,7 @@ impl BackupService {
         let leader_epoch = node.leads().then(|| node.projection().applied().epoch);
         let is_of_another_leader =
             |look: &Arc<Look>| look.error.is_none() && leader_epoch.is_some() && look.leader_epoch != leader_epoch;
-        let is_outdated = entry.look.as_ref().is_some_and(is_of_another_leader);
+        let is_outdated = entry.look.as_ref().map_or(leader_epoch.is_some(), is_of_another_leader);
         let fresh = entry.look.as_ref().is_some_and(|look| look.at_ms <= now && now - look.at_ms < seconds * 1_000);
         let is_busy = self.0.board.is_busy(&target.name);
         if entry.looking || !is_outdated && (fresh || is_busy) {

@@ -1,6 +1,6 @@
 //! Keeps the [retention list](crate::retention_list) current in the data directory and on the targets.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::alarms::Alarm;
 use super::lost_lists::Standing;
-use super::{BackupService, look, mounted};
+use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
@@ -59,7 +59,7 @@ struct Attempt {
 pub enum ListCheck {
     /// Every target has been compared, or has no list of this history.
     Done,
-    /// A target does not answer, or lacks its backups as an unmounted disk does.
+    /// A target does not answer, lacks its backups as an unmounted disk does, or was disabled or removed before it was compared.
     Failed,
     /// A target has not been tried yet.
     Pending,
@@ -191,16 +191,11 @@ impl BackupService {
     /// A failing state.
     pub fn list_check(&self) -> Result<ListCheck, ViewError> {
         let ((epoch, leads), since_ms) = (self.role(), self.role_since_ms());
-        let restored_ms = retention::state(self.0.options.node.projection())?.map(|state| state.restored_ms);
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
                 (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
-                // Until an update is accepted, the state cannot record a rollback.
-                (_, Some(look)) if restored_ms.is_some_and(|since_ms| look.has_loss(since_ms..now_ms())) => {
-                    ListCheck::Failed
-                }
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
                     ListCheck::Done
                 }
@@ -213,12 +208,25 @@ impl BackupService {
         };
         let settings = self.settings()?;
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
-        let check = targets.map(of).max().unwrap_or(ListCheck::Done);
+        let (group, checked_epoch) = (&self.0.options.pair, &self.0.lists.checked_epoch);
+        let is_dropped = !group.uncompared_targets().is_subset(&self.targets_to_compare()?);
+        let check = targets.map(of).chain(is_dropped.then_some(ListCheck::Failed)).max().unwrap_or(ListCheck::Done);
+        if self.has_unrecorded_loss()? {
+            checked_epoch.store(0, Ordering::Relaxed);
+            return Ok(check.max(ListCheck::Failed));
+        }
         // A target that is added later has no list of a history that this server has lost.
         if check == ListCheck::Done && leads {
-            self.0.lists.checked_epoch.store(epoch, Ordering::Relaxed);
+            checked_epoch.store(epoch, Ordering::Relaxed);
         }
-        Ok(if leads && self.0.lists.checked_epoch.load(Ordering::Relaxed) == epoch { ListCheck::Done } else { check })
+        Ok(if leads && checked_epoch.load(Ordering::Relaxed) == epoch { ListCheck::Done } else { check })
+    }
+
+    /// The digests of the enabled targets' addresses; none on a server without holds and periods.
+    pub(super) fn targets_to_compare(&self) -> Result<BTreeSet<String>, ViewError> {
+        let is_needed = retention::state(self.0.options.node.projection())?.is_some() && !self.is_rehearsal();
+        let digest = |target: &BackupTarget| blake3::hash(inventory::address(target).as_bytes()).to_hex().to_string();
+        Ok(self.settings()?.targets.iter().filter(|target| is_needed && target.enabled).map(digest).collect())
     }
 
     /// When the server started, or was last seen in an earlier epoch or role, in Unix milliseconds.

@@ -73,26 +73,47 @@ fn task(view: &dyn View, now_ms: u64, may_run: bool) -> Read<Option<Task>> {
     })
 }
 
+/// Whether every backup target has been compared with the state, or an admin has waived that.
+fn is_checked(view: &dyn View, backups: &BackupService) -> bool {
+    let check = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
+    check().unwrap_or(false)
+}
+
 /// Runs until it is dropped.
 pub async fn run(app: &App, backups: &BackupService) {
-    let mut followed = Instant::now();
+    tokio::join!(keep_expiring(app, backups), keep_checking(app, backups));
+}
+
+/// Returns at the next poll at which this node has led for long enough. `followed` is when it last did not lead.
+async fn next_turn(app: &App, followed: &mut Instant) {
     loop {
         tokio::time::sleep(Duration::from_millis(RETENTION_POLL_MS)).await;
         if !app.node.leads() {
-            followed = Instant::now();
-            continue;
+            *followed = Instant::now();
+        } else if followed.elapsed() >= Duration::from_millis(RETENTION_TAKEOVER_MS) || app.group.peers().is_empty() {
+            return;
         }
-        if followed.elapsed() < Duration::from_millis(RETENTION_TAKEOVER_MS) && !app.group.peers().is_empty() {
-            continue;
-        }
+    }
+}
+
+/// Tells the nodes whether exports may be called complete. A waived target can still return and show a rollback.
+async fn keep_checking(app: &App, backups: &BackupService) {
+    let mut followed = Instant::now();
+    loop {
+        next_turn(app, &mut followed).await;
         let view = app.node.projection();
         let epoch = view.applied().epoch;
-        let is_checked = || Read::Ok(backups.list_check()? != ListCheck::Pending && !waits_for_target(view, backups)?);
-        let may_run = is_checked().unwrap_or(false);
-        if may_run && matches!(backups.has_unrecorded_loss(), Ok(false)) {
-            app.group.exclude_rollback(epoch);
-        }
-        let outcome = match task(view, now_ms(), may_run) {
+        let is_excluded = is_checked(view, backups) && matches!(backups.has_unrecorded_loss(), Ok(false));
+        app.group.set_rollback_excluded(epoch, is_excluded);
+    }
+}
+
+async fn keep_expiring(app: &App, backups: &BackupService) {
+    let mut followed = Instant::now();
+    loop {
+        next_turn(app, &mut followed).await;
+        let view = app.node.projection();
+        let outcome = match task(view, now_ms(), is_checked(view, backups)) {
             Ok(Some(Task::Tick)) => propose(app, Action::Tick(0)).await,
             Ok(Some(task)) => perform(app, task).await,
             Ok(None) | Err(_) => Ok(()),

@@ -3,6 +3,7 @@
 mod damage;
 mod holds;
 mod spares;
+mod unchecked;
 
 use std::path::{Path, PathBuf};
 

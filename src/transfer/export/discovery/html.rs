@@ -272,6 +272,11 @@ pub(super) fn index(
         "可能缺少其最新证据的站点",
         &Vec::from_iter(missing.sites.iter().cloned()).join(", "),
     );
+    let rollbacks = wording.label(
+        "Completeness accounts for every restore and forced promotion. A server that was rolled back to a machine snapshot is detected only if a backup target shows the lost records.",
+        "完整性已计入所有恢复和强制提升。服务器被回滚到机器快照时，只有备份目标中存有丢失的记录才能发现。",
+    );
+    add("Rollbacks", "回滚", rollbacks);
     for peer in &origin.peers {
         let heard =
             if peer.heard_ms == 0 { wording.label("never", "从未").to_owned() } else { wording.time(peer.heard_ms) };

@@ -131,6 +131,13 @@ impl<'a> Exporter<'a> {
         Ok(planned)
     }
 
+    /// Whether a backup target may show a rollback that the state does not record.
+    fn may_be_rolled_back(&self) -> Result<bool, ApiError> {
+        let (backups, group) = (self.view.row::<rows::Backups>(Key::Backups)?, &self.app.group);
+        let has_target = backups.is_some_and(|backups| backups.targets.iter().any(|target| target.enabled));
+        Ok((has_target || !group.uncompared_targets().is_empty()) && !group.is_rollback_excluded())
+    }
+
     /// Returns its line in the index, if the conversation is part of the export.
     fn write_conversation(&mut self, channel: &rows::Channel, last_seq: u64) -> Result<Option<String>, ApiError> {
         let (view, id, discovery) = (self.view, ChannelId(channel.id), self.discovery()?);
@@ -160,9 +167,9 @@ impl<'a> Exporter<'a> {
             return Ok(None);
         }
         let mut coverage = Coverage { expired_before_ms, ..coverage::of(view, id, &terms, now_ms())? };
-        let backups = view.row::<rows::Backups>(Key::Backups)?;
-        let has_target = backups.is_some_and(|backups| backups.targets.iter().any(|target| target.enabled));
-        coverage.complete_from_ms.take_if(|_| has_target && !self.app.group.is_rollback_excluded());
+        if self.may_be_rolled_back()? {
+            coverage.complete_from_ms = None;
+        }
         let values = self.earlier_values(id, changes)?;
         let Discovery { wording, pages, earlier_values, .. } = self.discovery()?;
         let body = html::conversation(wording, channel, &coverage, &values, &history::memberships(view, id)?)?;

@@ -1,0 +1,129 @@
+//! Expiry and exports while a rollback cannot be excluded.
+
+use super::*;
+use crate::api::discovery::Counsel;
+use crate::support::files::{send_file, stored_at};
+use crate::support::pair::other;
+
+impl Office {
+    async fn with_hold(options: Options) -> Self {
+        let office = Self::open_with(options).await;
+        run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+        office.back_up(true).await;
+        office
+    }
+
+    /// Sends a message, backs it up, and puts back a snapshot from before. The server stays stopped.
+    async fn lose_a_message(&mut self, before_sending: impl FnOnce()) {
+        self.snapshot(false).await;
+        before_sending();
+        self.say("lost").await;
+        self.back_up(false).await;
+        self.server.stop().await;
+        copy(&self.place.path().join("image"), self.server.data());
+    }
+
+    async fn start(&mut self) {
+        self.server.start_again().await;
+        self.owner = self.sign_in(&self.server).await;
+    }
+
+    fn move_target(&self, is_back: bool) {
+        let (here, away) = (self.folder(), self.place.path().join("away"));
+        if is_back { std::fs::rename(away, here) } else { std::fs::rename(here, away) }.unwrap();
+    }
+
+    async fn complete_from_ms(&self) -> Option<u64> {
+        complete_from_ms(&self.server, &self.owner).await
+    }
+
+    async fn until_paused(&self, reason: &str) {
+        let pause = async || self.owner.api.get("/admin/retention").await.json()["paused"].take();
+        until("expiry pauses", async || (pause().await == reason).then_some(())).await;
+    }
+}
+
+async fn complete_from_ms(server: &Server, owner: &Person) -> Option<u64> {
+    let export = Counsel::new().await.obtain(server, owner, &[]).await;
+    export.records("coverage").iter().find_map(|conversation| conversation["complete_from_ms"].as_u64())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn disabling_or_removing_an_absent_target_is_no_comparison() {
+    let mut office = Office::with_hold(options()).await;
+    office.lose_a_message(|| ()).await;
+    office.move_target(false);
+    office.start().await;
+    office.until_paused("backup_target").await;
+    for change in [format!("add disk --directory {} --disabled", office.folder().display()), "remove disk".to_owned()] {
+        run(&office.server, &format!("backup target {change}")).await;
+        assert_eq!(office.complete_from_ms().await, None, "{change}");
+        office.server.stop().await;
+        office.start().await;
+        office.until_paused("backup_target").await;
+        assert_eq!(office.complete_from_ms().await, None, "{change}");
+    }
+    run(&office.server, "retention run --confirm").await;
+    until("an export is called complete", async || office.complete_from_ms().await).await;
+    let record = office.server.data().join("backup/uncompared-targets.json");
+    until("the target is forgotten", async || (!record.exists()).then_some(())).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_waived_target_that_shows_a_rollback_after_the_clock_ends_completeness() {
+    let clock = Clock::new();
+    let mut office = Office::with_hold(clock.options(options())).await;
+    office.lose_a_message(|| clock.set(1)).await;
+    clock.set(0);
+    office.move_target(false);
+    office.start().await;
+    office.until_paused("backup_target").await;
+    run(&office.server, "retention run --confirm").await;
+    until("an export is called complete", async || office.complete_from_ms().await).await;
+    office.move_target(true);
+    run(&office.server, "backup now disk").await;
+    until("none is called complete", async || office.complete_from_ms().await.is_none().then_some(())).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rollback_after_the_clock_pauses_expiry_and_is_recorded_before_it_is_accepted() {
+    let clock = Clock::new();
+    let mut office = Office::with_hold(clock.options(options())).await;
+    office.lose_a_message(|| clock.set(1)).await;
+    clock.set(0);
+    office.start().await;
+    office.until_paused("backup_target").await;
+    assert_eq!(office.complete_from_ms().await, None);
+    let accepted_ms = now_ms();
+    run(&office.server, &accept(&office.history("lost").await)).await;
+    office.until_paused("restore").await;
+    assert!(until("an export is called complete", async || office.complete_from_ms().await).await >= accepted_ms);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_leader_compares_a_target_during_a_long_job() {
+    let mut pair = Pair::start(PairOptions::default()).await;
+    let (active, disk) = (pair.protected().await, tempfile::tempdir().unwrap());
+    let (owner, standby) = (pair.person(active, &pair.owner), other(active));
+    let channel = owner.channel("public", &[]).await;
+    let message = send_file(&owner, &channel, "contract.txt", b"the contract").await;
+    run(&pair.nodes[active], &format!("hold place Case --channel {channel}")).await;
+    owner.add_backup_target(disk.path()).await;
+    back_up_on(&owner.api, "disk", true).await;
+    // Reading a pipe blocks.
+    let stored = stored_at(disk.path(), &message);
+    std::fs::remove_file(&stored).unwrap();
+    assert!(std::process::Command::new("mkfifo").arg(stored).status().unwrap().success());
+    let _verify = tokio::spawn(pair.nodes[standby].command(&["backup", "verify", "disk"]).run());
+    let data = pair.nodes[standby].data().to_owned();
+    let is_verifying = async || {
+        let jobs = admin_get(&data, "/admin/v1/backups/jobs").await.unwrap()["jobs"].take();
+        jobs.as_array().unwrap().iter().any(|job| job["work"]["kind"] == "verify" && job["state"] == "running")
+    };
+    until("the job runs", async || is_verifying().await.then_some(())).await;
+    pair.nodes[active].kill9();
+    pair.is_active(standby).await;
+    let owner = pair.person(standby, &pair.owner);
+    until("an export is called complete", async || complete_from_ms(&pair.nodes[standby], &owner).await).await;
+    assert!(is_verifying().await);
+}
