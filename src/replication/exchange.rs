@@ -20,7 +20,7 @@ use crate::invitations;
 use crate::keepers::Counters;
 use crate::limits::{NODE_EXCHANGE_LOOK_MS, NODE_EXCHANGE_MS, PEER_SURVEY_MS_MAX, SPLIT_SHOWN_MS};
 use crate::policy::{Policies, PolicyStore};
-use crate::rollback_check::{RollbackCheck, Verdict};
+use crate::rollback_check::{RollbackCheck, RollbackDoubts, Verdict};
 use crate::service::Group;
 use crate::virtual_ip::{AddressReport, VirtualIp};
 use crate::wire::Question;
@@ -55,6 +55,7 @@ struct NodeReport {
     scrub: Option<NodeScrub>,
     virtual_ip: Option<AddressReport>,
     rollback_check: Verdict,
+    rollback_doubts: RollbackDoubts,
 }
 
 /// This node's side of the exchange.
@@ -127,6 +128,7 @@ impl Group {
                     scrub,
                     virtual_ip: Some(exchange.virtual_ip.report.lock().clone()),
                     rollback_check: exchange.rollback_check.verdict(),
+                    rollback_doubts: self.rollback_doubts(),
                 })
                 .ok()
             }
@@ -178,7 +180,7 @@ impl Group {
         let policies = reports.values_mut().map(|report| std::mem::take(&mut report.policies)).collect();
         for report in reports.values() {
             self.context.keepers.merge(&report.unmerged);
-            self.context.exchange.rollback_check.merge(report.rollback_check, self.node.projection().applied().epoch);
+            self.merge_rollback_check(report.rollback_check, &report.rollback_doubts);
         }
         *self.context.exchange.reports.lock() = reports;
         let context = self.context.clone();

@@ -119,6 +119,7 @@ pub use report::{MemberReport, PairingReport};
 pub use report::{PairCondition, PairStatus};
 /// The earlier name of [`Group`].
 pub type PairHandle = Group;
+pub use rollback_check::RollbackDoubts;
 pub use service::{Group, PairError, PairOptions, PairRuntime, PairService};
 pub use settings::{PairSettings, SettingsCache};
 pub use tunnel::Tunnel;

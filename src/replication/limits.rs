@@ -198,3 +198,5 @@ pub const FILE_REST_MS_MAX: u64 = 2_000;
 pub const FORMER_MEMBER_MS_MAX: u64 = 30 * 86_400_000;
 /// Milliseconds between two looks at unmerged data in quarantine, whose alarm ends when it is gone.
 pub const QUARANTINE_LOOK_MS: u64 = 2_000;
+/// A longer gap between two readings of the clock may be a machine snapshot that was resumed, so the backup targets are compared again.
+pub const CLOCK_JUMP_MS: u64 = 30_000;

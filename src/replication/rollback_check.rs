@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_base::ops::durable_file::{create_private_dir, remove_durably};
-use parking_lot::Mutex;
+use holdfast_base::ops::durable_file::create_private_dir;
+use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use crate::bootstrap::blocking;
+use crate::limits::CLOCK_JUMP_MS;
 use crate::rejoin::{read_json, write_json};
 use crate::service::Group;
 
@@ -20,11 +22,23 @@ pub(crate) struct Verdict {
     is_excluded: bool,
 }
 
+/// What must outlast a backup target's removal, a restart and a change of leader. It is in `backup/rollback-doubts.json`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RollbackDoubts {
+    /// The targets that have been enabled since a rollback was last excluded.
+    pub uncompared: BTreeSet<String>,
+    /// When the newest backup with lost records was made, and when a leader first saw it, in Unix milliseconds.
+    pub loss: Option<(u64, u64)>,
+}
+
 #[derive(Default)]
 pub(crate) struct RollbackCheck {
     verdict: Mutex<Verdict>,
-    /// See [`Group::uncompared_targets`]; `None` until the file has been read.
-    uncompared: Mutex<Option<BTreeSet<String>>>,
+    /// When this node last gave the verdict, in Unix milliseconds.
+    decided_ms: AtomicU64,
+    /// The current and the stored ones; `None` until the file has been read.
+    doubts: Mutex<Option<[RollbackDoubts; 2]>>,
 }
 
 impl RollbackCheck {
@@ -33,7 +47,7 @@ impl RollbackCheck {
     }
 
     /// Adopts another node's verdict if it is later, and of the current `epoch`.
-    pub(crate) fn merge(&self, reported: Verdict, epoch: u64) {
+    fn merge(&self, reported: Verdict, epoch: u64) {
         let mut verdict = self.verdict.lock();
         if reported.epoch == epoch && (verdict.epoch != epoch || reported > *verdict) {
             *verdict = reported;
@@ -49,45 +63,77 @@ impl RollbackCheck {
 }
 
 impl Group {
-    /// Sets the verdict of this node, which leads in `epoch`.
-    pub fn set_rollback_excluded(&self, epoch: u64, is_excluded: bool) {
-        self.context.exchange.rollback_check.decide(epoch, is_excluded);
+    /// Sets the verdict that this node, which leads in `epoch`, has reached at `at_ms`.
+    pub fn set_rollback_excluded(&self, epoch: u64, at_ms: u64, is_excluded: bool) {
+        let check = &self.context.exchange.rollback_check;
+        check.decide(epoch, is_excluded);
+        check.decided_ms.store(at_ms, Ordering::Release);
     }
 
     /// Whether the present leader has excluded a rollback. The other nodes may have been rolled back since an earlier one did.
     #[must_use]
     pub fn is_rollback_excluded(&self) -> bool {
-        let verdict = self.context.exchange.rollback_check.verdict();
-        verdict.is_excluded && verdict.epoch == self.node.projection().applied().epoch
+        let check = &self.context.exchange.rollback_check;
+        let age_ms = holdfast_base::clock::now_ms().abs_diff(check.decided_ms.load(Ordering::Acquire));
+        let (verdict, is_stale) = (check.verdict(), self.node.leads() && age_ms > CLOCK_JUMP_MS);
+        verdict.is_excluded && verdict.epoch == self.node.projection().applied().epoch && !is_stale
     }
 
-    fn uncompared_path(&self) -> PathBuf {
-        self.context.place.data.join("backup").join("uncompared-targets.json")
+    fn doubts_path(&self) -> PathBuf {
+        self.context.place.data.join("backup").join("rollback-doubts.json")
     }
 
-    /// The backup targets that have been enabled since a rollback was last excluded. They are stored, so that neither removing one nor a
-    /// restart passes for a comparison.
-    #[must_use]
-    pub fn uncompared_targets(&self) -> BTreeSet<String> {
+    fn doubts(&self) -> MappedMutexGuard<'_, [RollbackDoubts; 2]> {
         // A damaged file stands for a target that nobody can compare.
-        let read = || read_json(&self.uncompared_path()).unwrap_or_else(|_| Some(BTreeSet::from([String::new()])));
-        self.context.exchange.rollback_check.uncompared.lock().get_or_insert_with(|| read().unwrap_or_default()).clone()
+        let damaged = |_| Some(RollbackDoubts { uncompared: BTreeSet::from([String::new()]), loss: None });
+        let read = || {
+            let stored = read_json(&self.doubts_path()).unwrap_or_else(damaged).unwrap_or_default();
+            [stored.clone(), stored]
+        };
+        MutexGuard::map(self.context.exchange.rollback_check.doubts.lock(), |doubts| doubts.get_or_insert_with(read))
     }
 
-    /// Adds the enabled targets to [`Self::uncompared_targets`], or clears those once a rollback is excluded.
-    pub async fn track_uncompared_targets(&self, enabled: BTreeSet<String>) {
-        let (known, path) = (self.uncompared_targets(), self.uncompared_path());
-        let targets = if self.is_rollback_excluded() { BTreeSet::new() } else { &known | &enabled };
-        if targets == known {
-            return;
+    /// This node's doubts.
+    #[must_use]
+    pub fn rollback_doubts(&self) -> RollbackDoubts {
+        self.doubts()[0].clone()
+    }
+
+    /// Takes in another node's report. A leader adopts no targets: a node that was away may name one that has since been compared.
+    pub(crate) fn merge_rollback_check(&self, verdict: Verdict, reported: &RollbackDoubts) {
+        self.context.exchange.rollback_check.merge(verdict, self.node.projection().applied().epoch);
+        let adopts_targets = !self.node.leads() && !self.is_rollback_excluded();
+        let [doubts, _] = &mut *self.doubts();
+        doubts.uncompared.extend(reported.uncompared.iter().filter(|_| adopts_targets).cloned());
+        doubts.loss = doubts.loss.max(reported.loss);
+    }
+
+    /// Notes that a backup of this time has lost records. Returns whether it is the newest such backup so far.
+    pub fn note_loss(&self, made_ms: u64) -> bool {
+        let [doubts, _] = &mut *self.doubts();
+        let is_newest = doubts.loss.is_none_or(|(known_ms, _)| known_ms < made_ms);
+        if is_newest {
+            doubts.loss = Some((made_ms, holdfast_base::clock::now_ms()));
         }
-        *self.context.exchange.rollback_check.uncompared.lock() = Some(targets.clone());
-        let store = move || match targets.is_empty() {
-            true => remove_durably(&path),
-            false => path.parent().map_or(Ok(()), create_private_dir).and_then(|()| write_json(&path, &targets)),
+        is_newest
+    }
+
+    /// Adds the enabled targets to the uncompared ones, or clears those once a rollback is excluded, and stores the doubts.
+    pub async fn track_rollback_doubts(&self, enabled: BTreeSet<String>) {
+        let (is_excluded, path) = (self.is_rollback_excluded(), self.doubts_path());
+        let changed = {
+            let [doubts, stored] = &mut *self.doubts();
+            doubts.uncompared = if is_excluded { BTreeSet::new() } else { &doubts.uncompared | &enabled };
+            (doubts != stored).then(|| doubts.clone())
         };
-        if let Err(error) = blocking(&self.context, store).await {
-            tracing::warn!(%error, "cannot record which backup targets are yet to be compared");
+        let Some(doubts) = changed else { return };
+        let store = move || {
+            path.parent().map_or(Ok(()), create_private_dir)?;
+            write_json(&path, &doubts).map(|()| doubts)
+        };
+        // After a failure, as on a full disk, the next call tries again.
+        if let Ok(stored) = blocking(&self.context, store).await {
+            self.doubts()[1] = stored;
         }
     }
 }

@@ -184,7 +184,7 @@ impl BackupService {
         Ok(())
     }
 
-    /// An accepted loss no longer shows the rollback, so the state has to record it first. Blocks.
+    /// An accepted loss may be pruned, so the state has to record the rollback first. Blocks.
     fn require_recorded(&self, survey: &Survey, loss: &Loss) -> Result<(), ServiceError> {
         let lost = survey.contents.manifest(loss.last).filter(|_| loss.kind == LossKind::Lost);
         if let Some(lost) = lost

@@ -233,8 +233,8 @@ pub(super) struct Look {
     pub losses: Vec<SeenLoss>,
     /// The epoch in which this node led when it looked. Only a leader can tell lost records from those that it will get.
     pub leader_epoch: Option<u64>,
-    /// When each backup was begun that has a damaged manifest and, by its name, records that this server lacks.
-    pub unreadable_losses_ms: Vec<u64>,
+    /// When the last backup of each loss was made, and whether an admin has given it up. A damaged manifest counts by its name.
+    pub loss_times: Vec<(u64, bool)>,
     /// How many legal holds this server has lost.
     pub holds_lost: usize,
     /// The names of the backups that have vanished.
@@ -349,7 +349,7 @@ impl Look {
             others: others.map(|at| Seen::surveyed(survey, at)).collect(),
             losses: losses.collect(),
             leader_epoch: survey.server.leads.then_some(survey.server.applied.epoch),
-            unreadable_losses_ms: super::lost_lists::unreadable_losses_ms(survey),
+            loss_times: super::lost_lists::loss_times(survey),
             holds_lost: survey.holds_lost(),
             vanished: inventory.lost(),
             lacks_backups: inventory.has_vanished(),
@@ -365,12 +365,6 @@ impl Look {
             error: survey.require_owner().err().as_ref().map(Failure::from),
             ..Self::default()
         }
-    }
-
-    /// Whether a backup that was made within these times, in Unix milliseconds, has records that the server has lost.
-    pub(super) fn has_loss(&self, times: std::ops::Range<u64>) -> bool {
-        let lost = self.losses.iter().filter(|loss| loss.kind == LossKind::Lost).map(|loss| &loss.finished_ms);
-        lost.chain(&self.unreadable_losses_ms).any(|at_ms| times.contains(at_ms))
     }
 
     /// What is known after a look has failed.

@@ -14,7 +14,7 @@ use super::look::Look;
 use crate::BackupError;
 use crate::crypt::read_identities;
 use crate::manifest::time_of;
-use crate::repository::survey::{Survey, Verdict};
+use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
 use crate::retention_list::{Origin, RetentionList, newest_first};
@@ -32,9 +32,18 @@ pub(super) enum Standing {
     Unapplied,
 }
 
+/// See [`Look::loss_times`].
+type LossTimes = Vec<(u64, bool)>;
+
+pub(super) fn loss_times(survey: &Survey) -> LossTimes {
+    let lost = survey.losses.iter().filter(|loss| loss.kind == LossKind::Lost);
+    let readable = lost.filter_map(|loss| Some((survey.contents.manifest(loss.last)?.finished_ms, loss.is_accepted)));
+    readable.chain(unreadable_losses_ms(survey).into_iter().map(|at_ms| (at_ms, false))).collect()
+}
+
 /// When each backup was begun whose manifest is damaged, and whose name shows records that a leading server lacks: its log ends before
 /// the backup's last record, or reached that index only in an epoch that began later.
-pub(super) fn unreadable_losses_ms(survey: &Survey) -> Vec<u64> {
+fn unreadable_losses_ms(survey: &Survey) -> Vec<u64> {
     let log = &survey.server.log;
     let epoch_at = |index: u64| log.position_at(index).ok().map(|position| position.epoch);
     let lost_ms = |at: usize| {
@@ -99,11 +108,33 @@ impl BackupService {
         Ok(Standing::Applied)
     }
 
+    /// When the last rollback was recorded, and the later losses of all targets; `None` without holds and periods.
+    fn later_losses(&self) -> std::result::Result<Option<(u64, LossTimes)>, ViewError> {
+        let Some(state) = retention::state(self.0.options.node.projection())? else { return Ok(None) };
+        let held = self.0.held.lock();
+        let all = held.values().filter_map(|held| held.look.as_ref()).flat_map(|look| &look.loss_times);
+        Ok(Some((state.restored_ms, all.filter(|(at_ms, _)| *at_ms >= state.restored_ms).copied().collect())))
+    }
+
+    /// Whether a rollback has to be recorded now. The record has the present time, so if the clock is behind the lost backup, it is
+    /// repeated when the clock passes that. An accepted loss counts too: its record may have been rolled back since.
+    fn is_record_due(&self, restored_ms: u64, losses: &[(u64, bool)]) -> bool {
+        let (now_ms, known) = (now_ms(), self.0.options.pair.rollback_doubts().loss);
+        let is_due = |(made_ms, seen_ms): (u64, u64)| {
+            restored_ms <= made_ms && (made_ms < now_ms || (restored_ms + 1..=now_ms).contains(&seen_ms))
+        };
+        known.is_some_and(is_due) || losses.iter().any(|(made_ms, _)| *made_ms < now_ms)
+    }
+
     /// Records in the state that a target has backups of records that it lacks, so that no export is called complete.
-    pub(super) async fn note_lost_history(&self, target: &str) -> std::result::Result<(), ViewError> {
-        let (node, look) = (&self.0.options.node, self.0.held.lock().get(target).and_then(|held| held.look.clone()));
-        let (Some(look), Some(state)) = (look, retention::state(node.projection())?) else { return Ok(()) };
-        if look.has_loss(state.restored_ms..now_ms()) && node.leads() {
+    pub(super) async fn note_lost_history(&self) -> std::result::Result<(), ViewError> {
+        let options = &self.0.options;
+        let is_needed = options.node.leads() && !self.is_rehearsal();
+        let Some((restored_ms, losses)) = self.later_losses()?.filter(|_| is_needed) else { return Ok(()) };
+        if losses.iter().max().is_some_and(|(made_ms, _)| options.pair.note_loss(*made_ms)) {
+            self.0.lists.tenure.lock().is_waived = false;
+        }
+        if self.is_record_due(restored_ms, &losses) {
             // The next tick tries again.
             self.record_rollback().await?;
         }
@@ -128,9 +159,8 @@ impl BackupService {
     /// # Errors
     /// A failing state.
     pub fn has_unrecorded_loss(&self) -> std::result::Result<bool, ViewError> {
-        let Some(state) = retention::state(self.0.options.node.projection())? else { return Ok(false) };
-        let held = self.0.held.lock();
-        Ok(held.values().filter_map(|held| held.look.as_ref()).any(|look| look.has_loss(state.restored_ms..u64::MAX)))
+        let Some((restored_ms, losses)) = self.later_losses()? else { return Ok(false) };
+        Ok(losses.iter().any(|(_, is_accepted)| !is_accepted) || self.is_record_due(restored_ms, &losses))
     }
 
     /// Finds lost records for a new leader while a job holds the target's lane. It writes nothing, so the inventory is the stored one.

@@ -28,6 +28,7 @@ mod retention_lists;
 mod scrub;
 mod stand_in;
 mod status;
+mod tenure;
 mod work;
 
 use std::collections::HashMap;
@@ -229,7 +230,7 @@ impl BackupService {
     /// Reads what is remembered of earlier jobs. Nothing is begun before [`run`](Self::run).
     ///
     /// # Errors
-    /// When the folder `backup` cannot be made.
+    /// When the folder `backup` cannot be made, or the state cannot be read.
     pub fn open(options: BackupOptions) -> Result<Self, std::io::Error> {
         let dir = options.data.join("backup");
         create_private_dir(&dir)?;
@@ -237,10 +238,11 @@ impl BackupService {
         let board = Board::open(&dir.join("jobs.json"), options.member);
         let told = board.clone();
         options.pair.tell_jobs(Box::new(move || told.list().into_iter().map(others::tell).collect()));
+        let lists = retention_lists::Lists::new(&options.node).map_err(std::io::Error::other)?;
         Ok(Self(Arc::new(Inner {
             options,
             board,
-            lists: retention_lists::Lists::default(),
+            lists,
             held: Mutex::default(),
             duty: Mutex::new(Duty::Elsewhere("the pair's state is not known yet")),
             told: Mutex::default(),
@@ -472,12 +474,6 @@ impl BackupService {
         tried.await.map_err(|error| ServiceError::Broken(error.to_string()))?
     }
 
-    /// When the server started.
-    #[must_use]
-    pub fn opened_ms(&self) -> u64 {
-        self.0.started_ms
-    }
-
     /// Works until `shutdown`, then stops the jobs that run.
     pub async fn run(self, shutdown: CancellationToken) {
         tokio::join!(shutdown.run_until_cancelled(self.keep_list()), self.keep_ticking(&shutdown));
@@ -520,7 +516,8 @@ impl BackupService {
         let (plan, _) = Plan::new(&settings, &organisation.time_zone);
         self.0.held.lock().retain(|name, _| settings.targets.iter().any(|target| target.name == *name));
         self.report_targets();
-        self.0.options.pair.track_uncompared_targets(self.targets_to_compare()?).await;
+        self.0.options.pair.track_rollback_doubts(self.targets_to_compare()?).await;
+        self.note_lost_history().await?;
         for target in settings.targets.iter().filter(|target| target.enabled) {
             self.look_if_old(target, now);
             if self.is_rehearsal() {
@@ -530,7 +527,6 @@ impl BackupService {
                 self.begin_for_scrub(&plan, target, now)?;
                 self.begin_due(&plan, target, now);
             }
-            self.note_lost_history(&target.name).await?;
             if duty.is_here() || self.0.options.node.leads() || self.is_list_failing(&target.name) {
                 self.store_list_if_changed(target);
             }

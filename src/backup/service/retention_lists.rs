@@ -10,11 +10,13 @@ use holdfast_core::keys::Key;
 use holdfast_core::retention::{self, manifest};
 use holdfast_core::rows::{BackupTarget, Reference};
 use holdfast_core::view::{ViewError, ViewExt as _};
+use holdfast_store::node::Node;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::alarms::Alarm;
 use super::lost_lists::Standing;
+use super::tenure::Tenure;
 use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
@@ -22,7 +24,6 @@ use crate::manifest::Signer;
 use crate::retention_list::{Origin, RetentionList, Subjects, folder, local_path};
 
 /// What this node has stored.
-#[derive(Default)]
 pub(super) struct Lists {
     /// `None` until the state has been read.
     current: Mutex<Option<Arc<RetentionList>>>,
@@ -30,14 +31,19 @@ pub(super) struct Lists {
     attempts: Mutex<BTreeMap<String, Attempt>>,
     /// The epoch in which this node has led and completed the check of the targets' lists; 0: none.
     checked_epoch: AtomicU64,
-    tenure: Mutex<Option<Tenure>>,
+    pub(super) tenure: Mutex<Tenure>,
 }
 
-/// How long the node has had its epoch and role. The times are in Unix milliseconds.
-struct Tenure {
-    role: (u64, bool),
-    since_ms: u64,
-    seen_ms: u64,
+impl Lists {
+    pub(super) fn new(node: &Node) -> Result<Self, ViewError> {
+        let tenure = Tenure::new(role_of(node), retention::state(node.projection())?.as_ref(), now_ms());
+        let (current, attempts, checked_epoch) = Default::default();
+        Ok(Self { current, attempts, checked_epoch, tenure: Mutex::new(tenure) })
+    }
+}
+
+fn role_of(node: &Node) -> (u64, bool) {
+    (node.projection().applied().epoch, node.leads())
 }
 
 struct Attempt {
@@ -190,7 +196,8 @@ impl BackupService {
     /// # Errors
     /// A failing state.
     pub fn list_check(&self) -> Result<ListCheck, ViewError> {
-        let ((epoch, leads), since_ms) = (self.role(), self.role_since_ms());
+        self.follow_tenure()?;
+        let ((epoch, leads), begun_ms) = (self.role(), self.0.lists.tenure.lock().begun_ms);
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
@@ -202,14 +209,14 @@ impl BackupService {
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
                 (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
                 (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
-                _ if now_ms().abs_diff(since_ms) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
+                _ if now_ms().abs_diff(begun_ms) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
                 _ => ListCheck::Pending,
             }
         };
         let settings = self.settings()?;
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
         let (group, checked_epoch) = (&self.0.options.pair, &self.0.lists.checked_epoch);
-        let is_dropped = !group.uncompared_targets().is_subset(&self.targets_to_compare()?);
+        let is_dropped = !group.rollback_doubts().uncompared.is_subset(&self.targets_to_compare()?);
         let check = targets.map(of).chain(is_dropped.then_some(ListCheck::Failed)).max().unwrap_or(ListCheck::Done);
         if self.has_unrecorded_loss()? {
             checked_epoch.store(0, Ordering::Relaxed);
@@ -229,20 +236,32 @@ impl BackupService {
         Ok(self.settings()?.targets.iter().filter(|target| is_needed && target.enabled).map(digest).collect())
     }
 
-    /// When the server started, or was last seen in an earlier epoch or role, in Unix milliseconds.
-    #[must_use]
-    pub fn role_since_ms(&self) -> u64 {
-        let (role, opened_ms, mut tenure) = (self.role(), self.opened_ms(), self.0.lists.tenure.lock());
-        let tenure = tenure.get_or_insert(Tenure { role, since_ms: opened_ms, seen_ms: opened_ms });
-        if tenure.role != role {
-            (tenure.role, tenure.since_ms) = (role, tenure.seen_ms);
+    /// Whether an admin has requested a run since the check became necessary.
+    ///
+    /// # Errors
+    /// A failing state.
+    pub fn is_check_waived(&self) -> Result<bool, ViewError> {
+        self.follow_tenure()?;
+        Ok(self.0.lists.tenure.lock().is_waived)
+    }
+
+    /// Has every target compared again if the clock has jumped.
+    fn follow_tenure(&self) -> Result<(), ViewError> {
+        let (lists, mut tenure) = (&self.0.lists, self.0.lists.tenure.lock());
+        if tenure.follow(self.role(), retention::state(self.0.options.node.projection())?.as_ref(), now_ms()) {
+            for attempt in lists.attempts.lock().values_mut() {
+                (attempt.compared_epoch, attempt.role) = (0, (0, false));
+            }
+            for look in self.0.held.lock().values_mut().filter_map(|held| held.look.as_mut()) {
+                Arc::make_mut(look).leader_epoch = None;
+            }
+            lists.checked_epoch.store(0, Ordering::Relaxed);
         }
-        tenure.seen_ms = now_ms();
-        tenure.since_ms
+        Ok(())
     }
 
     fn role(&self) -> (u64, bool) {
-        (self.0.options.node.projection().applied().epoch, self.0.options.node.leads())
+        role_of(&self.0.options.node)
     }
 
     fn is_list_unapplied(&self, target: &str) -> bool {

@@ -53,10 +53,10 @@ pub fn pause(app: &App, backups: &BackupService, now_ms: u64) -> Read<Option<Exp
     Ok(clock::pause(view, now_ms)?.or(waits.then_some(ExpiryPause::BackupTarget)))
 }
 
-/// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start or change of leader.
+/// Whether the daily run waits for a backup target that does not answer. An admin's request ends that until the next start, change of
+/// leader or jump of the clock.
 fn waits_for_target(view: &dyn View, backups: &BackupService) -> Read<bool> {
-    let Some(state) = retention::state(view)? else { return Ok(false) };
-    Ok(state.requested_ms < backups.role_since_ms() && backups.list_check()? == ListCheck::Failed)
+    Ok(retention::state(view)?.is_some() && backups.list_check()? == ListCheck::Failed && !backups.is_check_waived()?)
 }
 
 fn task(view: &dyn View, now_ms: u64, may_run: bool) -> Read<Option<Task>> {
@@ -102,9 +102,9 @@ async fn keep_checking(app: &App, backups: &BackupService) {
     loop {
         next_turn(app, &mut followed).await;
         let view = app.node.projection();
-        let epoch = view.applied().epoch;
+        let (epoch, at_ms) = (view.applied().epoch, now_ms());
         let is_excluded = is_checked(view, backups) && matches!(backups.has_unrecorded_loss(), Ok(false));
-        app.group.set_rollback_excluded(epoch, is_excluded);
+        app.group.set_rollback_excluded(epoch, at_ms, is_excluded);
     }
 }
 

@@ -65,39 +65,90 @@ async fn disabling_or_removing_an_absent_target_is_no_comparison() {
     }
     run(&office.server, "retention run --confirm").await;
     until("an export is called complete", async || office.complete_from_ms().await).await;
-    let record = office.server.data().join("backup/uncompared-targets.json");
-    until("the target is forgotten", async || (!record.exists()).then_some(())).await;
+    let record = office.server.data().join("backup/rollback-doubts.json");
+    let is_forgotten = || std::fs::read_to_string(&record).unwrap().contains(r#""uncompared":[]"#);
+    until("the target is forgotten", async || is_forgotten().then_some(())).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_waived_target_that_shows_a_rollback_after_the_clock_ends_completeness() {
-    let clock = Clock::new();
-    let mut office = Office::with_hold(clock.options(options())).await;
-    office.lose_a_message(|| clock.set(1)).await;
-    clock.set(0);
+async fn a_node_that_joins_later_knows_of_an_uncompared_target() {
+    let mut office = Office::with_hold(options()).await;
+    office.lose_a_message(|| ()).await;
     office.move_target(false);
     office.start().await;
     office.until_paused("backup_target").await;
-    run(&office.server, "retention run --confirm").await;
-    until("an export is called complete", async || office.complete_from_ms().await).await;
-    office.move_target(true);
-    run(&office.server, "backup now disk").await;
-    until("none is called complete", async || office.complete_from_ms().await.is_none().then_some(())).await;
+    run(&office.server, "backup target remove disk").await;
+    let standby = join(&office.server, options()).await;
+    let record = standby.data().join("backup/rollback-doubts.json");
+    until("the standby knows", async || record.exists().then_some(())).await;
+    let switches = async || (office.server.command(&["switchover"]).run().await.code == Some(0)).then_some(());
+    until("the switchover", switches).await;
+    office.server = standby;
+    office.owner = office.sign_in(&office.server).await;
+    office.until_paused("backup_target").await;
+    assert_eq!(office.complete_from_ms().await, None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_rollback_after_the_clock_pauses_expiry_and_is_recorded_before_it_is_accepted() {
-    let clock = Clock::new();
-    let mut office = Office::with_hold(clock.options(options())).await;
-    office.lose_a_message(|| clock.set(1)).await;
-    clock.set(0);
+async fn a_rollback_ahead_of_the_clock_is_recorded_at_once_and_again_when_the_clock_is_corrected() {
+    for is_accepted in [false, true] {
+        let clock = Clock::new();
+        let mut office = Office::with_hold(clock.options(options())).await;
+        office.lose_a_message(|| clock.set(1)).await;
+        let lost_ms = now_ms() + 86_400_000;
+        clock.set(0);
+        office.move_target(false);
+        office.start().await;
+        office.until_paused("backup_target").await;
+        run(&office.server, "retention run --confirm").await;
+        until("an export is called complete", async || office.complete_from_ms().await).await;
+        let returned_ms = now_ms();
+        office.move_target(true);
+        run(&office.server, "backup now disk").await;
+        office.until_paused("restore").await;
+        until("none is called complete", async || office.complete_from_ms().await.is_none().then_some(())).await;
+        if is_accepted {
+            run(&office.server, &accept(&office.history("lost").await)).await;
+        }
+        run(&office.server, "backup target remove disk").await;
+        run(&office.server, "retention run --confirm").await;
+        assert!(until("an export is called complete", async || office.complete_from_ms().await).await >= returned_ms);
+        office.server.stop().await;
+        clock.set(1);
+        office.start().await;
+        office.until_paused("restore").await;
+        assert!(office.complete_from_ms().await.is_none_or(|from_ms| from_ms >= lost_ms));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_accepted_loss_shows_a_second_rollback_to_the_same_snapshot() {
+    let mut office = Office::with_hold(options()).await;
+    office.lose_a_message(|| ()).await;
     office.start().await;
-    office.until_paused("backup_target").await;
-    assert_eq!(office.complete_from_ms().await, None);
-    let accepted_ms = now_ms();
+    office.until_paused("restore").await;
     run(&office.server, &accept(&office.history("lost").await)).await;
+    let accepted_ms = now_ms();
+    office.snapshot(true).await;
     office.until_paused("restore").await;
     assert!(until("an export is called complete", async || office.complete_from_ms().await).await >= accepted_ms);
+}
+
+/// A machine snapshot with memory is resumed like this.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_targets_are_compared_again_when_the_clock_jumps() {
+    let clock = Clock::new();
+    let office = Office::with_hold(clock.options(options())).await;
+    until("an export is called complete", async || office.complete_from_ms().await).await;
+    let status = async || office.owner.api.get("/admin/retention").await.json();
+    let run_ms = until("the first run", async || status().await["last_run_ms"].as_u64().filter(|ms| *ms > 0)).await;
+    office.move_target(false);
+    clock.set(1);
+    office.until_paused("backup_target").await;
+    assert_eq!((office.complete_from_ms().await, status().await["last_run_ms"].as_u64()), (None, Some(run_ms)));
+    office.move_target(true);
+    run(&office.server, "backup now disk").await;
+    until("an export is called complete", async || office.complete_from_ms().await).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -135,7 +135,7 @@ impl<'a> Exporter<'a> {
     fn may_be_rolled_back(&self) -> Result<bool, ApiError> {
         let (backups, group) = (self.view.row::<rows::Backups>(Key::Backups)?, &self.app.group);
         let has_target = backups.is_some_and(|backups| backups.targets.iter().any(|target| target.enabled));
-        Ok((has_target || !group.uncompared_targets().is_empty()) && !group.is_rollback_excluded())
+        Ok((has_target || !group.rollback_doubts().uncompared.is_empty()) && !group.is_rollback_excluded())
     }
 
     /// Returns its line in the index, if the conversation is part of the export.
