@@ -72,18 +72,21 @@ async fn disabling_or_removing_an_absent_target_is_no_comparison() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_joins_later_knows_of_an_uncompared_target() {
-    let mut office = Office::with_hold(options()).await;
+    let pair = PairOptions::alone();
+    let mut office = Office::with_hold(pair.server(0)).await;
     office.lose_a_message(|| ()).await;
     office.move_target(false);
     office.start().await;
     office.until_paused("backup_target").await;
     run(&office.server, "backup target remove disk").await;
-    let standby = join(&office.server, options()).await;
+    let standby = join(&office.server, pair.server(1)).await;
     let record = standby.data().join("backup/rollback-doubts.json");
     until("the standby knows", async || record.exists().then_some(())).await;
     let switches = async || (office.server.command(&["switchover"]).run().await.code == Some(0)).then_some(());
     until("the switchover", switches).await;
-    office.server = standby;
+    let _former = std::mem::replace(&mut office.server, standby);
+    let serves = async || log_in(&office.server.api(), &office.owner.username, PASSWORD).await.status == 200;
+    until("the new node serves", async || serves().await.then_some(())).await;
     office.owner = office.sign_in(&office.server).await;
     office.until_paused("backup_target").await;
     assert_eq!(office.complete_from_ms().await, None);
