@@ -86,13 +86,28 @@ pub(crate) fn folder(unconfirmed: Option<u64>) -> String {
     unconfirmed.map_or_else(|| "retention".to_owned(), |restore| format!("retention-{restore:016x}"))
 }
 
-/// The numbers and paths of the lists in a folder, the oldest first. A path is `<folder>/<number>-<digest>`.
+/// The numbers and paths of the lists in a folder, the oldest first. A path is `<folder>/<number>-[<chain>-]<digest>`.
 fn stored(place: &dyn Place, folder: &str) -> Result<Vec<(u32, String)>, TargetError> {
     let number = |path: &str| path.strip_prefix(folder)?.strip_prefix('/')?.split_once('-')?.0.parse().ok();
     let mut found =
         Vec::from_iter(place.list(folder)?.into_iter().filter_map(|file| Some((number(&file.path)?, file.path))));
     found.sort();
     Ok(found)
+}
+
+/// The start of the log's chain hash at a list's [`Origin`], which tells two histories apart that have the same epoch. It is in the path,
+/// because version 0.3 rejects the signature of a list with a new field.
+pub(crate) fn chain_of(path: &str) -> Option<&str> {
+    Some(path.rsplit('/').next()?.split_once('-')?.1.split_once('-')?.0)
+}
+
+/// How a list is stored.
+#[derive(Default)]
+pub(crate) struct Placement {
+    /// See [`chain_of`]; `None` if the log no longer has the position.
+    pub(crate) chain: Option<String>,
+    /// The newest list is of a lost history, so its position says nothing.
+    pub(crate) supersedes: bool,
 }
 
 /// Whether a list is intact and belongs to another installation, which shares the repository.
@@ -159,6 +174,7 @@ impl RetentionList {
         (repository, folder): (&Repository, &str),
         signer: &Signer,
         recipients: &[Recipient],
+        placement: Placement,
     ) -> Result<(), BackupError> {
         let place = repository.place();
         let mut content = [self.manifest.encode_to_vec(), self.subjects.encode_to_vec()].concat();
@@ -168,7 +184,9 @@ impl RetentionList {
         let own = || newest_first(place, folder, &self.origin.cluster);
         let is_current = own()?.next().map_or(self.manifest.is_empty(), |path| {
             Sealed::fetch(place, &path, &signer.fingerprint()).is_ok_and(|Sealed { origin, .. }| {
-                path.ends_with(digest.as_str()) || origin.restore == self.origin.restore && origin > self.origin
+                !placement.supersedes
+                    && (path.ends_with(digest.as_str())
+                        || origin.restore == self.origin.restore && origin > self.origin)
             })
         });
         if is_current {
@@ -177,7 +195,8 @@ impl RetentionList {
         let number = stored(place, folder)?.last().map_or(Ok(1), |(last, path)| {
             last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high"))
         })?;
-        let (path, is_encrypted) = (format!("{folder}/{number:010}-{digest}"), !recipients.is_empty());
+        let chain = placement.chain.map(|chain| chain + "-").unwrap_or_default();
+        let (path, is_encrypted) = (format!("{folder}/{number:010}-{chain}{digest}"), !recipients.is_empty());
         if is_encrypted {
             let plain = std::mem::take(&mut content);
             Encrypting::new(&plain[..], recipients)?

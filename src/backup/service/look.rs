@@ -367,6 +367,14 @@ impl Look {
         }
     }
 
+    /// Whether it has a hold that the server lacks, or a backup since the last recorded rollback that the trimmed log cannot prove.
+    /// That says too little to record a rollback. Every backup of version 0.3 is unproven.
+    pub(super) fn may_show_rollback(&self, restored_ms: u64) -> bool {
+        let is_doubtful =
+            |loss: &SeenLoss| loss.kind == LossKind::Unproven && !loss.is_old && loss.finished_ms >= restored_ms;
+        self.holds_lost > 0 || self.losses.iter().any(is_doubtful)
+    }
+
     /// What is known after a look has failed.
     pub(super) fn failed(self, error: &BackupError, now_ms: u64) -> Self {
         Self {

@@ -17,7 +17,7 @@ use crate::manifest::time_of;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
-use crate::retention_list::{Origin, RetentionList, newest_first};
+use crate::retention_list::{Origin, RetentionList, chain_of, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -26,6 +26,8 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 pub(super) enum Standing {
     /// It has nothing more, so it can be replaced.
     Covered,
+    /// The same for a list of a lost history, which must not stay the newest.
+    Superseded,
     /// What the state lacked has just been applied, so this node's own list is about to change.
     Applied,
     /// It may have more, and this node cannot read or apply it.
@@ -81,7 +83,8 @@ impl BackupService {
         if origin.restore < restore || !leads && origin.epoch >= view.applied().epoch {
             return Ok(Standing::Covered);
         }
-        let is_other_history = origin.restore > restore || self.lacks_position(&origin);
+        let is_other_history = origin.restore > restore || self.lacks_position(&origin, &path);
+        let covered = if is_other_history && leads { Standing::Superseded } else { Standing::Covered };
         let keys = options.drill_key.as_deref().and_then(|path| read_identities(path).ok()).unwrap_or_default();
         let lost = match RetentionList::fetch(place, &path, fingerprint, &keys) {
             Ok(list) => list.lost_in(view, is_other_history)?,
@@ -92,11 +95,11 @@ impl BackupService {
                     self.propose_blocking(Action::Reinstate(Manifest::default()).into())?;
                 }
                 let is_paused = retention::state(view)?.is_some_and(|state| state.restored);
-                return Ok(if is_paused { Standing::Unapplied } else { Standing::Covered });
+                return Ok(if is_paused { Standing::Unapplied } else { covered });
             }
         };
         if lost.is_empty() || !leads {
-            return Ok(if lost.is_empty() { Standing::Covered } else { Standing::Unapplied });
+            return Ok(if lost.is_empty() { covered } else { Standing::Unapplied });
         }
         tracing::warn!(
             entries = lost.entries.len(),
@@ -133,6 +136,8 @@ impl BackupService {
         let Some((restored_ms, losses)) = self.later_losses()?.filter(|_| is_needed) else { return Ok(()) };
         if losses.iter().max().is_some_and(|(made_ms, _)| options.pair.note_loss(*made_ms)) {
             self.0.lists.tenure.lock().is_waived = false;
+            // The target's list may have the lost holds.
+            self.forget_comparisons();
         }
         if self.is_record_due(restored_ms, &losses) {
             // The next tick tries again.
@@ -182,10 +187,17 @@ impl BackupService {
     }
 
     /// Whether a list was read at a position that this log does not have.
-    fn lacks_position(&self, origin: &Origin) -> bool {
+    fn lacks_position(&self, origin: &Origin, path: &str) -> bool {
         let node = &self.0.options.node;
         origin.index > node.applied_index()
             || node.log().lineage().epoch_at(origin.index).is_some_and(|epoch| epoch != origin.epoch)
+            || chain_of(path).zip(self.chain_at(origin.index)).is_some_and(|(theirs, own)| theirs != own)
+    }
+
+    /// See [`chain_of`].
+    pub(super) fn chain_at(&self, index: u64) -> Option<String> {
+        let position = self.0.options.node.log().position_at(index).ok()?;
+        Some(data_encoding::HEXLOWER.encode(position.chain.get(..8)?))
     }
 
     fn propose_blocking(&self, command: Command) -> Result<()> {

@@ -111,6 +111,8 @@ struct Held {
     memory: Memory,
     /// A look is under way.
     looking: bool,
+    /// The next one does not wait for its time.
+    is_look_due: bool,
     looked_ms: u64,
     failures: u32,
     failed_ms: u64,
@@ -566,10 +568,11 @@ impl BackupService {
         let is_outdated = entry.look.as_ref().map_or(leader_epoch.is_some(), is_of_another_leader);
         let fresh = entry.look.as_ref().is_some_and(|look| look.at_ms <= now && now - look.at_ms < seconds * 1_000);
         let is_busy = self.0.board.is_busy(&target.name);
-        if entry.looking || !is_outdated && (fresh || is_busy) {
+        if entry.looking || !is_outdated && (fresh && !entry.is_look_due || is_busy) {
             return;
         }
         entry.looking = true;
+        entry.is_look_due &= is_busy;
         let (service, target) = (self.clone(), target.clone());
         drop(held);
         if is_busy {

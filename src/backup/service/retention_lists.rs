@@ -21,7 +21,7 @@ use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
-use crate::retention_list::{Origin, RetentionList, Subjects, folder, local_path};
+use crate::retention_list::{Origin, Placement, RetentionList, Subjects, folder, local_path};
 
 /// What this node has stored.
 pub(super) struct Lists {
@@ -65,7 +65,7 @@ struct Attempt {
 pub enum ListCheck {
     /// Every target has been compared, or has no list of this history.
     Done,
-    /// A target does not answer, lacks its backups as an unmounted disk does, or was disabled or removed before it was compared.
+    /// A target does not answer, lacks its backups as an unmounted disk does, may show a rollback, or was disabled or removed before it was compared.
     Failed,
     /// A target has not been tried yet.
     Pending,
@@ -131,6 +131,7 @@ impl BackupService {
                 && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
         }) {
             let compared_epoch = last.map_or(0, |last| last.compared_epoch);
+            let has_changed = last.is_some_and(|last| !Arc::ptr_eq(&last.list, &list));
             let attempt = Attempt {
                 list: list.clone(),
                 unconfirmed,
@@ -141,6 +142,11 @@ impl BackupService {
                 compared_epoch,
             };
             attempts.insert(target.name.clone(), attempt);
+            drop(attempts);
+            // A look marks each new hold on the target, where that can be read without the key.
+            if let Some(held) = self.0.held.lock().get_mut(&target.name) {
+                held.is_look_due |= has_changed;
+            }
             let (service, target) = (self.clone(), target.clone());
             tokio::task::spawn_blocking(move || {
                 service.store_list(&target, (list, unconfirmed), &CancellationToken::new())
@@ -178,8 +184,9 @@ impl BackupService {
             if role.1 {
                 compared_epoch = role.0;
             }
-            if standing == Standing::Covered {
-                list.store((&repository, &folder), &signer, &recipients)?;
+            if matches!(standing, Standing::Covered | Standing::Superseded) {
+                let (chain, supersedes) = (self.chain_at(list.origin.index), standing == Standing::Superseded);
+                list.store((&repository, &folder), &signer, &recipients, Placement { chain, supersedes })?;
             }
             Ok(standing)
         };
@@ -198,11 +205,13 @@ impl BackupService {
     pub fn list_check(&self) -> Result<ListCheck, ViewError> {
         self.follow_tenure()?;
         let ((epoch, leads), begun_ms) = (self.role(), self.0.lists.tenure.lock().begun_ms);
+        let restored_ms = retention::state(self.0.options.node.projection())?.map_or(0, |state| state.restored_ms);
         let of = |target: &BackupTarget| {
             let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
                 (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
+                (_, Some(look)) if look.may_show_rollback(restored_ms) => ListCheck::Failed,
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
                     ListCheck::Done
                 }
@@ -247,17 +256,21 @@ impl BackupService {
 
     /// Has every target compared again if the clock has jumped.
     fn follow_tenure(&self) -> Result<(), ViewError> {
-        let (lists, mut tenure) = (&self.0.lists, self.0.lists.tenure.lock());
+        let mut tenure = self.0.lists.tenure.lock();
         if tenure.follow(self.role(), retention::state(self.0.options.node.projection())?.as_ref(), now_ms()) {
-            for attempt in lists.attempts.lock().values_mut() {
-                (attempt.compared_epoch, attempt.role) = (0, (0, false));
-            }
-            for look in self.0.held.lock().values_mut().filter_map(|held| held.look.as_mut()) {
-                Arc::make_mut(look).leader_epoch = None;
-            }
-            lists.checked_epoch.store(0, Ordering::Relaxed);
+            self.forget_comparisons();
         }
         Ok(())
+    }
+
+    pub(super) fn forget_comparisons(&self) {
+        for attempt in self.0.lists.attempts.lock().values_mut() {
+            (attempt.compared_epoch, attempt.role) = (0, (0, false));
+        }
+        for look in self.0.held.lock().values_mut().filter_map(|held| held.look.as_mut()) {
+            Arc::make_mut(look).leader_epoch = None;
+        }
+        self.0.lists.checked_epoch.store(0, Ordering::Relaxed);
     }
 
     fn role(&self) -> (u64, bool) {

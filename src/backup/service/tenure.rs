@@ -13,14 +13,14 @@ pub(super) struct Tenure {
     /// The earliest time at which it may have begun.
     since_ms: u64,
     seen_ms: u64,
-    /// When a run was last requested, and last done.
-    run: (u64, u64),
+    /// When a run was last requested, and last done; `None` without holds and periods.
+    run: Option<(u64, u64)>,
     /// An admin has requested a run since it began.
     pub(super) is_waived: bool,
 }
 
-fn run_of(state: Option<&RetentionState>) -> (u64, u64) {
-    state.map_or((0, 0), |state| (state.requested_ms, state.run_ms))
+fn run_of(state: Option<&RetentionState>) -> Option<(u64, u64)> {
+    state.map(|state| (state.requested_ms, state.run_ms))
 }
 
 impl Tenure {
@@ -34,11 +34,13 @@ impl Tenure {
         if has_jumped || role != self.role {
             (self.role, self.begun_ms, self.since_ms, self.is_waived) = (role, now_ms, self.seen_ms.min(now_ms), false);
         }
-        let ((requested_ms, run_ms), (was_requested_ms, was_run_ms)) = (run_of(state), self.run);
-        // A request clears the time of the last run. Its own time also falls without one, when the clock is set back.
-        let is_requested = requested_ms > was_requested_ms || run_ms == 0 && was_run_ms != 0;
-        self.is_waived |= is_requested && requested_ms >= self.since_ms;
-        (self.run, self.seen_ms) = ((requested_ms, run_ms), now_ms);
+        // The first hold or period sets the time of a request too.
+        if let Some(((requested_ms, run_ms), (was_requested_ms, was_run_ms))) = run_of(state).zip(self.run) {
+            // A request clears the time of the last run. Its own time also falls without one, when the clock is set back.
+            let is_requested = requested_ms > was_requested_ms || run_ms == 0 && was_run_ms != 0;
+            self.is_waived |= is_requested && requested_ms >= self.since_ms;
+        }
+        (self.run, self.seen_ms) = (run_of(state), now_ms);
         has_jumped
     }
 }
@@ -64,6 +66,13 @@ mod tests {
         }
         tenure.follow(LEADS, Some(&state(NOW_MS + 2, 0)), NOW_MS + 2);
         assert!(tenure.is_waived);
+    }
+
+    #[test]
+    fn the_first_hold_or_period_is_no_waiver() {
+        let mut tenure = Tenure::new(LEADS, None, NOW_MS);
+        tenure.follow(LEADS, Some(&state(NOW_MS + 1, 0)), NOW_MS + 1);
+        assert!(!tenure.is_waived);
     }
 
     #[test]

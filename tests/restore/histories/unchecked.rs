@@ -23,6 +23,12 @@ impl Office {
         copy(&self.place.path().join("image"), self.server.data());
     }
 
+    async fn say_many(&self, count: usize) {
+        for _ in 0..count {
+            self.say("more").await;
+        }
+    }
+
     async fn start(&mut self) {
         self.server.start_again().await;
         self.owner = self.sign_in(&self.server).await;
@@ -135,6 +141,58 @@ async fn an_accepted_loss_shows_a_second_rollback_to_the_same_snapshot() {
     office.snapshot(true).await;
     office.until_paused("restore").await;
     assert!(until("an export is called complete", async || office.complete_from_ms().await).await >= accepted_ms);
+}
+
+/// The rolled-back log repeats the lost epoch, and passes the position of the lost list before the target returns.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_encrypted_list_of_the_lost_period_pauses_expiry_once() {
+    for (lost, written) in [(0, 30), (30, 0)] {
+        let mut office = Office::with_hold(options()).await;
+        let key = holdfast_backup::crypt::Identity::generate().recipient();
+        run(&office.server, &format!("backup set --recipient {key} --encrypted true")).await;
+        office.back_up(true).await;
+        office.snapshot(false).await;
+        let folder = office.folder().join("retention");
+        let newest =
+            || folder.read_dir().unwrap().map(|entry| entry.unwrap().file_name()).filter(|name| name.len() > 64).max();
+        let before = newest();
+        office.say_many(lost).await;
+        crate::api::discovery::erase(&office.owner, &office.owner.invite("member", &[]).await.id, true).await;
+        until("the list is stored", async || (newest() != before).then_some(())).await;
+        office.server.stop().await;
+        office.move_target(false);
+        copy(&office.place.path().join("image"), office.server.data());
+        office.start().await;
+        office.say_many(written).await;
+        office.move_target(true);
+        run(&office.server, "backup now disk").await;
+        office.until_paused("restore").await;
+        run(&office.server, "retention run --confirm").await;
+        for _ in 0..3 {
+            office.back_up(true).await;
+            assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], Value::Null);
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_that_the_trimmed_log_cannot_prove_keeps_expiry_paused() {
+    let mut office = Office::with_hold(options()).await;
+    office.lose_a_message(|| ()).await;
+    office.move_target(false);
+    office.start().await;
+    office.until_paused("backup_target").await;
+    run(&office.server, "backup target remove disk").await;
+    office.say_many(30).await;
+    crate::support::retention::scrub(&office.server).await;
+    office.move_target(true);
+    run(&office.server, &format!("backup target add disk --directory {}", office.folder().display())).await;
+    until("the alarm", async || office.owner.finding("backup_other_history").await).await;
+    for _ in 0..2 {
+        office.back_up(true).await;
+    }
+    assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], "backup_target");
+    assert_eq!(office.complete_from_ms().await, None);
 }
 
 /// A machine snapshot with memory is resumed like this.

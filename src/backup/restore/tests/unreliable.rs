@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 
 use super::*;
 use crate::repository::Place;
-use crate::retention_list::{self, Origin, RetentionList};
+use crate::retention_list::{self, Origin, Placement, RetentionList};
 use crate::target::{Stored, TargetError};
 
 #[derive(Clone, Copy, Debug)]
@@ -91,7 +91,7 @@ fn a_bad_sector_in_the_retention_list_gives_a_warning_and_stops_no_restore() {
     let (mut list, folder) = (RetentionList::default(), retention_list::folder(None));
     list.origin = Origin { cluster: CLUSTER.to_vec(), ..Origin::default() };
     list.manifest.entries.push(Default::default());
-    list.store((&rig.repository(), &folder), &rig.signer, &[]).unwrap();
+    list.store((&rig.repository(), &folder), &rig.signer, &[], Placement::default()).unwrap();
     let report = with_bad_sector(&rig, &format!("{folder}/"), Moment::Latest).unwrap();
     assert!(format!("{report:?}").contains("retention list cannot be read"), "{report:?}");
 }

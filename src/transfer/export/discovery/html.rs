@@ -273,8 +273,8 @@ pub(super) fn index(
         &Vec::from_iter(missing.sites.iter().cloned()).join(", "),
     );
     let rollbacks = wording.label(
-        "Completeness accounts for every restore and forced promotion. A server that was rolled back to a machine snapshot is detected only if a backup target shows the lost records.",
-        "完整性已计入所有恢复和强制提升。服务器被回滚到机器快照时，只有备份目标中存有丢失的记录才能发现。",
+        "Completeness accounts for every restore and forced promotion. A server that was rolled back to a machine snapshot is detected only if an enabled backup target shows the lost records.",
+        "完整性已计入所有恢复和强制提升。服务器被回滚到机器快照时，只有已启用的备份目标中存有丢失的记录才能发现。",
     );
     add("Rollbacks", "回滚", rollbacks);
     for peer in &origin.peers {
