@@ -441,11 +441,15 @@ impl Survey {
 
     /// How many legal holds the server has lost and not replaced by later ones. A restore takes its holds from the retention list instead.
     pub(crate) fn holds_lost(&self) -> usize {
-        let server = &self.server;
+        let lost = self.lost_hold_ids();
+        let Some(first) = lost.first() else { return 0 };
+        lost.len().saturating_sub(self.server.holds.iter().filter(|(id, _)| id > first).count())
+    }
+
+    /// The IDs of the legal holds that the server has lost, replaced or not.
+    pub(crate) fn lost_hold_ids(&self) -> BTreeSet<u64> {
         let unknown = self.unknown_holds().into_iter().map(|(id, _)| id);
-        let lost = BTreeSet::from_iter(unknown.filter(|id| server.leads && *id > server.restore));
-        let Some(first) = lost.first().filter(|_| !self.is_unconfirmed()) else { return 0 };
-        lost.len().saturating_sub(server.holds.iter().filter(|(id, _)| id > first).count())
+        unknown.filter(|id| self.server.leads && *id > self.server.restore && !self.is_unconfirmed()).collect()
     }
 
     /// Whether a backup is one of those of a loss.

@@ -233,7 +233,8 @@ pub(super) struct Look {
     pub losses: Vec<SeenLoss>,
     /// The epoch in which this node led when it looked. Only a leader can tell lost records from those that it will get.
     pub leader_epoch: Option<u64>,
-    /// When the last backup of each loss was made, and whether an admin has given it up. A damaged manifest counts by its name.
+    /// When the last backup of each loss was made, and whether an admin has given it up. A damaged manifest counts by its name, and
+    /// a lost hold by its ID.
     pub loss_times: Vec<(u64, bool)>,
     /// How many legal holds this server has lost.
     pub holds_lost: usize,

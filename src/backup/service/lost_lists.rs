@@ -40,7 +40,8 @@ type LossTimes = Vec<(u64, bool)>;
 pub(super) fn loss_times(survey: &Survey) -> LossTimes {
     let lost = survey.losses.iter().filter(|loss| loss.kind == LossKind::Lost);
     let readable = lost.filter_map(|loss| Some((survey.contents.manifest(loss.last)?.finished_ms, loss.is_accepted)));
-    readable.chain(unreadable_losses_ms(survey).into_iter().map(|at_ms| (at_ms, false))).collect()
+    let holds = survey.lost_hold_ids().into_iter().map(holdfast_core::sites::unix_ms);
+    readable.chain(unreadable_losses_ms(survey).into_iter().chain(holds).map(|at_ms| (at_ms, false))).collect()
 }
 
 /// When each backup was begun whose manifest is damaged, and whose name shows records that a leading server lacks: its log ends before

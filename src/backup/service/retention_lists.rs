@@ -206,12 +206,12 @@ impl BackupService {
         self.follow_tenure()?;
         let ((epoch, leads), begun_ms) = (self.role(), self.0.lists.tenure.lock().begun_ms);
         let restored_ms = retention::state(self.0.options.node.projection())?.map_or(0, |state| state.restored_ms);
+        let look_of = |target: &BackupTarget| self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
         let of = |target: &BackupTarget| {
-            let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
+            let look = look_of(target);
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
                 (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
-                (_, Some(look)) if look.may_show_rollback(restored_ms) => ListCheck::Failed,
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
                     ListCheck::Done
                 }
@@ -226,8 +226,11 @@ impl BackupService {
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
         let (group, checked_epoch) = (&self.0.options.pair, &self.0.lists.checked_epoch);
         let is_dropped = !group.rollback_doubts().uncompared.is_subset(&self.targets_to_compare()?);
+        let is_doubtful = targets.clone().filter_map(look_of).any(|look| look.may_show_rollback(restored_ms));
+        self.0.lists.tenure.lock().note_doubt(is_doubtful);
         let check = targets.map(of).chain(is_dropped.then_some(ListCheck::Failed)).max().unwrap_or(ListCheck::Done);
-        if self.has_unrecorded_loss()? {
+        // Also when a rotated disk returns after the check.
+        if is_doubtful || self.has_unrecorded_loss()? {
             checked_epoch.store(0, Ordering::Relaxed);
             return Ok(check.max(ListCheck::Failed));
         }

@@ -17,6 +17,7 @@ pub(super) struct Tenure {
     run: Option<(u64, u64)>,
     /// An admin has requested a run since it began.
     pub(super) is_waived: bool,
+    has_doubt: bool,
 }
 
 fn run_of(state: Option<&RetentionState>) -> Option<(u64, u64)> {
@@ -25,7 +26,21 @@ fn run_of(state: Option<&RetentionState>) -> Option<(u64, u64)> {
 
 impl Tenure {
     pub(super) fn new(role: (u64, bool), state: Option<&RetentionState>, now_ms: u64) -> Self {
-        Self { role, begun_ms: now_ms, since_ms: now_ms, seen_ms: now_ms, run: run_of(state), is_waived: false }
+        Self {
+            role,
+            begun_ms: now_ms,
+            since_ms: now_ms,
+            seen_ms: now_ms,
+            run: run_of(state),
+            is_waived: false,
+            has_doubt: false,
+        }
+    }
+
+    /// A waiver does not cover a sign of a rollback that appears after it.
+    pub(super) fn note_doubt(&mut self, has_doubt: bool) {
+        self.is_waived &= self.has_doubt || !has_doubt;
+        self.has_doubt = has_doubt;
     }
 
     /// Called at least every few seconds. Returns whether the clock has jumped.

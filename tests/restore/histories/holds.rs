@@ -130,6 +130,8 @@ async fn a_hold_that_no_backup_has_is_missed_after_a_rollback() {
     run(&office.server, &place).await;
     office.back_up(false).await;
     assert_eq!(office.alarms().await, [""; 0]);
+    let pause = async || office.owner.api.get("/admin/retention").await.json()["paused"].take();
+    until("the rollback is recorded", async || (pause().await == "restore").then_some(())).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

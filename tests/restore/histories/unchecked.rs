@@ -176,7 +176,7 @@ async fn an_encrypted_list_of_the_lost_period_pauses_expiry_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_backup_that_the_trimmed_log_cannot_prove_keeps_expiry_paused() {
+async fn a_backup_that_the_trimmed_log_cannot_prove_pauses_expiry_again() {
     let mut office = Office::with_hold(options()).await;
     office.lose_a_message(|| ()).await;
     office.move_target(false);
@@ -185,6 +185,8 @@ async fn a_backup_that_the_trimmed_log_cannot_prove_keeps_expiry_paused() {
     run(&office.server, "backup target remove disk").await;
     office.say_many(30).await;
     crate::support::retention::scrub(&office.server).await;
+    run(&office.server, "retention run --confirm").await;
+    until("an export is called complete", async || office.complete_from_ms().await).await;
     office.move_target(true);
     run(&office.server, &format!("backup target add disk --directory {}", office.folder().display())).await;
     until("the alarm", async || office.owner.finding("backup_other_history").await).await;
