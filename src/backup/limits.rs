@@ -144,6 +144,8 @@ pub(crate) const BACKUP_LISTED_FILES_MAX: u64 = 1_000;
 pub(crate) const RETENTION_LIST_BYTES_MAX: usize = 128 << 20;
 /// Retention lists in a repository. A restore falls back to an older one if the newest is damaged.
 pub(crate) const RETENTION_LISTS_KEPT: usize = 8;
+/// Retention lists that a node recognizes as its own. An older one on a returning disk may pause expiry.
+pub(crate) const RETENTION_LISTS_REMEMBERED_MAX: usize = 16_384;
 /// How far a restore moves a log's clock that is ahead. A clock that stands still needs 245 million records to get there.
 pub(crate) const RESTORE_CLOCK_STEP_MS: u64 = 60_000;
 /// The pause after reading the list from the state, as a multiple of the time that it took.

@@ -32,13 +32,20 @@ pub struct RollbackDoubts {
     pub loss: Option<(u64, u64)>,
 }
 
+struct Doubts {
+    current: RollbackDoubts,
+    stored: RollbackDoubts,
+    /// The last write has failed.
+    is_failing: bool,
+}
+
 #[derive(Default)]
 pub(crate) struct RollbackCheck {
     verdict: Mutex<Verdict>,
     /// When this node last gave the verdict, in Unix milliseconds.
     decided_ms: AtomicU64,
-    /// The current and the stored ones; `None` until the file has been read.
-    doubts: Mutex<Option<[RollbackDoubts; 2]>>,
+    /// `None` until the file has been read.
+    doubts: Mutex<Option<Doubts>>,
 }
 
 impl RollbackCheck {
@@ -83,12 +90,12 @@ impl Group {
         self.context.place.data.join("backup").join("rollback-doubts.json")
     }
 
-    fn doubts(&self) -> MappedMutexGuard<'_, [RollbackDoubts; 2]> {
+    fn doubts(&self) -> MappedMutexGuard<'_, Doubts> {
         // A damaged file stands for a target that nobody can compare.
         let damaged = |_| Some(RollbackDoubts { uncompared: BTreeSet::from([String::new()]), loss: None });
         let read = || {
             let stored = read_json(&self.doubts_path()).unwrap_or_else(damaged).unwrap_or_default();
-            [stored.clone(), stored]
+            Doubts { current: stored.clone(), stored, is_failing: false }
         };
         MutexGuard::map(self.context.exchange.rollback_check.doubts.lock(), |doubts| doubts.get_or_insert_with(read))
     }
@@ -96,21 +103,21 @@ impl Group {
     /// This node's doubts.
     #[must_use]
     pub fn rollback_doubts(&self) -> RollbackDoubts {
-        self.doubts()[0].clone()
+        self.doubts().current.clone()
     }
 
     /// Takes in another node's report. A leader adopts no targets: a node that was away may name one that has since been compared.
     pub(crate) fn merge_rollback_check(&self, verdict: Verdict, reported: &RollbackDoubts) {
         self.context.exchange.rollback_check.merge(verdict, self.node.projection().applied().epoch);
         let adopts_targets = !self.node.leads() && !self.is_rollback_excluded();
-        let [doubts, _] = &mut *self.doubts();
+        let doubts = &mut self.doubts().current;
         doubts.uncompared.extend(reported.uncompared.iter().filter(|_| adopts_targets).cloned());
         doubts.loss = doubts.loss.max(reported.loss);
     }
 
     /// Notes that a backup of this time has lost records. Returns whether it is the newest such backup so far.
     pub fn note_loss(&self, made_ms: u64) -> bool {
-        let [doubts, _] = &mut *self.doubts();
+        let doubts = &mut self.doubts().current;
         let is_newest = doubts.loss.is_none_or(|(known_ms, _)| known_ms < made_ms);
         if is_newest {
             doubts.loss = Some((made_ms, holdfast_base::clock::now_ms()));
@@ -122,7 +129,7 @@ impl Group {
     pub async fn track_rollback_doubts(&self, enabled: BTreeSet<String>) {
         let (is_excluded, path) = (self.is_rollback_excluded(), self.doubts_path());
         let changed = {
-            let [doubts, stored] = &mut *self.doubts();
+            let Doubts { current: doubts, stored, .. } = &mut *self.doubts();
             doubts.uncompared = if is_excluded { BTreeSet::new() } else { &doubts.uncompared | &enabled };
             (doubts != stored).then(|| doubts.clone())
         };
@@ -131,9 +138,13 @@ impl Group {
             path.parent().map_or(Ok(()), create_private_dir)?;
             write_json(&path, &doubts).map(|()| doubts)
         };
-        // After a failure, as on a full disk, the next call tries again.
-        if let Ok(stored) = blocking(&self.context, store).await {
-            self.doubts()[1] = stored;
+        let outcome = blocking(&self.context, store).await;
+        let mut doubts = self.doubts();
+        let was_failing = std::mem::replace(&mut doubts.is_failing, outcome.is_err());
+        match outcome {
+            Ok(stored) => doubts.stored = stored,
+            Err(error) if !was_failing => tracing::warn!(%error, "cannot write rollback-doubts.json; retrying"),
+            Err(_) => {}
         }
     }
 }

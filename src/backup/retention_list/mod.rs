@@ -101,6 +101,14 @@ pub(crate) fn chain_of(path: &str) -> Option<&str> {
     Some(path.rsplit('/').next()?.split_once('-')?.1.split_once('-')?.0)
 }
 
+/// Stands for the chain hash of a position that was trimmed before the list was stored. Version 0.3 writes neither.
+pub(crate) const UNKNOWN_CHAIN: &str = "unknown";
+
+/// The [digest](RetentionList::digest) in a list's path.
+pub(crate) fn digest_of(path: &str) -> &str {
+    path.rsplit_once('-').map_or(path, |(_, digest)| digest)
+}
+
 /// How a list is stored.
 #[derive(Default)]
 pub(crate) struct Placement {
@@ -168,6 +176,16 @@ impl RetentionList {
         Ok(Sealed::fetch(place, path, fingerprint)?.origin)
     }
 
+    fn content(&self) -> Vec<u8> {
+        [self.manifest.encode_to_vec(), self.subjects.encode_to_vec()].concat()
+    }
+
+    /// Identifies its content in a path. With the secret key in it, the path does not confirm a guess at who is on hold.
+    pub(crate) fn digest(&self, signer: &Signer, recipients: &[Recipient]) -> String {
+        let keys: String = recipients.iter().map(ToString::to_string).collect();
+        blake3::hash(&[signer.pkcs8(), keys.as_bytes(), &self.content()].concat()).to_hex().to_string()
+    }
+
     /// Stores it, unless the repository's newest list is intact and the same or later.
     pub(crate) fn store(
         &self,
@@ -176,17 +194,12 @@ impl RetentionList {
         recipients: &[Recipient],
         placement: Placement,
     ) -> Result<(), BackupError> {
-        let place = repository.place();
-        let mut content = [self.manifest.encode_to_vec(), self.subjects.encode_to_vec()].concat();
-        let keys: String = recipients.iter().map(ToString::to_string).collect();
-        // With the secret key in it, the name does not confirm a guess at who is on hold.
-        let digest = blake3::hash(&[signer.pkcs8(), keys.as_bytes(), &content].concat()).to_hex();
+        let (place, digest) = (repository.place(), self.digest(signer, recipients));
         let own = || newest_first(place, folder, &self.origin.cluster);
         let is_current = own()?.next().map_or(self.manifest.is_empty(), |path| {
             Sealed::fetch(place, &path, &signer.fingerprint()).is_ok_and(|Sealed { origin, .. }| {
                 !placement.supersedes
-                    && (path.ends_with(digest.as_str())
-                        || origin.restore == self.origin.restore && origin > self.origin)
+                    && (digest_of(&path) == digest || origin.restore == self.origin.restore && origin > self.origin)
             })
         });
         if is_current {
@@ -195,8 +208,9 @@ impl RetentionList {
         let number = stored(place, folder)?.last().map_or(Ok(1), |(last, path)| {
             last.checked_add(1).ok_or_else(|| unusable(path, &"its number is too high"))
         })?;
-        let chain = placement.chain.map(|chain| chain + "-").unwrap_or_default();
-        let (path, is_encrypted) = (format!("{folder}/{number:010}-{chain}{digest}"), !recipients.is_empty());
+        let chain = placement.chain.as_deref().unwrap_or(UNKNOWN_CHAIN);
+        let (path, is_encrypted) = (format!("{folder}/{number:010}-{chain}-{digest}"), !recipients.is_empty());
+        let mut content = self.content();
         if is_encrypted {
             let plain = std::mem::take(&mut content);
             Encrypting::new(&plain[..], recipients)?

@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 use utoipa::ToSchema;
 
 use super::inventory::Inventory;
+use super::lost_lists::{LossTime, loss_times};
 use crate::BackupError;
 use crate::drill::{DrillFailure, DrillReport, LiveComparison};
 use crate::limits::BACKUP_CLOCK_SLACK_MS;
@@ -233,9 +234,8 @@ pub(super) struct Look {
     pub losses: Vec<SeenLoss>,
     /// The epoch in which this node led when it looked. Only a leader can tell lost records from those that it will get.
     pub leader_epoch: Option<u64>,
-    /// When the last backup of each loss was made, and whether an admin has given it up. A damaged manifest counts by its name, and
-    /// a lost hold by its ID.
-    pub loss_times: Vec<(u64, bool)>,
+    /// All losses, also the accepted ones.
+    pub loss_times: Vec<LossTime>,
     /// How many legal holds this server has lost.
     pub holds_lost: usize,
     /// The names of the backups that have vanished.
@@ -350,7 +350,7 @@ impl Look {
             others: others.map(|at| Seen::surveyed(survey, at)).collect(),
             losses: losses.collect(),
             leader_epoch: survey.server.leads.then_some(survey.server.applied.epoch),
-            loss_times: super::lost_lists::loss_times(survey),
+            loss_times: loss_times(survey),
             holds_lost: survey.holds_lost(),
             vanished: inventory.lost(),
             lacks_backups: inventory.has_vanished(),
@@ -369,7 +369,7 @@ impl Look {
     }
 
     /// Whether it has a hold that the server lacks, or a backup since the last recorded rollback that the trimmed log cannot prove.
-    /// That says too little to record a rollback. Every backup of version 0.3 is unproven.
+    /// Every backup of version 0.3 is unproven.
     pub(super) fn may_show_rollback(&self, restored_ms: u64) -> bool {
         let is_doubtful =
             |loss: &SeenLoss| loss.kind == LossKind::Unproven && !loss.is_old && loss.finished_ms >= restored_ms;

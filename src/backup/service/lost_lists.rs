@@ -17,7 +17,7 @@ use crate::manifest::time_of;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
-use crate::retention_list::{Origin, RetentionList, chain_of, newest_first};
+use crate::retention_list::{Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -32,16 +32,34 @@ pub(super) enum Standing {
     Applied,
     /// It may have more, and this node cannot read or apply it.
     Unapplied,
+    /// This node can neither read it nor show that it is of this history. It stays until an admin waives the check.
+    Unproven,
 }
 
-/// See [`Look::loss_times`].
-type LossTimes = Vec<(u64, bool)>;
+/// Whether the log has the position at which a list was read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Position {
+    Own,
+    Lacking,
+    Trimmed,
+}
 
-pub(super) fn loss_times(survey: &Survey) -> LossTimes {
+/// When the last backup of a loss was made. A damaged manifest counts by its name, and a lost hold by its ID.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct LossTime {
+    made_ms: u64,
+    /// An admin has given it up.
+    is_accepted: bool,
+}
+
+pub(super) fn loss_times(survey: &Survey) -> Vec<LossTime> {
     let lost = survey.losses.iter().filter(|loss| loss.kind == LossKind::Lost);
-    let readable = lost.filter_map(|loss| Some((survey.contents.manifest(loss.last)?.finished_ms, loss.is_accepted)));
+    let readable = lost.filter_map(|loss| {
+        Some(LossTime { made_ms: survey.contents.manifest(loss.last)?.finished_ms, is_accepted: loss.is_accepted })
+    });
     let holds = survey.lost_hold_ids().into_iter().map(holdfast_core::sites::unix_ms);
-    readable.chain(unreadable_losses_ms(survey).into_iter().chain(holds).map(|at_ms| (at_ms, false))).collect()
+    let others = unreadable_losses_ms(survey).into_iter().chain(holds);
+    readable.chain(others.map(|made_ms| LossTime { made_ms, is_accepted: false })).collect()
 }
 
 /// When each backup was begun whose manifest is damaged, and whose name shows records that a leading server lacks: its log ends before
@@ -60,12 +78,12 @@ fn unreadable_losses_ms(survey: &Survey) -> Vec<u64> {
 }
 
 impl BackupService {
-    /// `was_unapplied` is the outcome of the last comparison. An admin ends that by confirming the holds and policies.
+    /// `last` is the outcome of the last comparison. An admin ends an unapplied or unproven one by requesting a run.
     pub(super) fn compare_list(
         &self,
         (place, folder): (&dyn Place, &str),
         fingerprint: &str,
-        was_unapplied: bool,
+        last: Option<Standing>,
     ) -> Result<Standing> {
         let (options, node) = (&self.0.options, &self.0.options.node);
         let mut lists = newest_first(place, folder, &options.cluster)?;
@@ -81,22 +99,34 @@ impl BackupService {
         let (view, leads) = (node.projection(), node.leads());
         let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
         // A restore has applied the lists from before it, and a node that follows may only be behind.
-        if origin.restore < restore || !leads && origin.epoch >= view.applied().epoch {
+        let applied = view.applied();
+        if origin.restore < restore || !leads && (origin.epoch, origin.index) > (applied.epoch, applied.index) {
             return Ok(Standing::Covered);
         }
-        let is_other_history = origin.restore > restore || self.lacks_position(&origin, &path);
-        let covered = if is_other_history && leads { Standing::Superseded } else { Standing::Covered };
+        let position = if origin.restore > restore { Position::Lacking } else { self.position_of(&origin, &path) };
+        let is_unproven = position == Position::Trimmed && !self.0.lists.own.lock().contains(digest_of(&path));
+        // A state without holds and periods has no check that an admin could waive.
+        let is_other_history = position == Position::Lacking || is_unproven && retention::state(view)?.is_none();
+        let may_be_lost = is_other_history || is_unproven;
+        let covered = if may_be_lost && leads { Standing::Superseded } else { Standing::Covered };
         let keys = options.drill_key.as_deref().and_then(|path| read_identities(path).ok()).unwrap_or_default();
         let lost = match RetentionList::fetch(place, &path, fingerprint, &keys) {
-            Ok(list) => list.lost_in(view, is_other_history)?,
+            Ok(list) => list.lost_in(view, may_be_lost)?,
             Err(error @ BackupError::Target(_)) => return Err(error.into()),
-            Err(_) if !is_other_history => Manifest::default(),
+            Err(_) if !may_be_lost => Manifest::default(),
             Err(_) => {
-                if leads && !was_unapplied {
+                if is_other_history && leads && last != Some(Standing::Unapplied) {
                     self.propose_blocking(Action::Reinstate(Manifest::default()).into())?;
                 }
                 let is_paused = retention::state(view)?.is_some_and(|state| state.restored);
-                return Ok(if is_paused { Standing::Unapplied } else { covered });
+                let was_kept = matches!(last, Some(Standing::Unapplied | Standing::Unproven));
+                return Ok(if is_other_history && is_paused {
+                    Standing::Unapplied
+                } else if is_other_history && leads || was_kept && self.is_check_waived()? {
+                    Standing::Superseded
+                } else {
+                    Standing::Unproven
+                });
             }
         };
         if lost.is_empty() || !leads {
@@ -113,21 +143,21 @@ impl BackupService {
     }
 
     /// When the last rollback was recorded, and the later losses of all targets; `None` without holds and periods.
-    fn later_losses(&self) -> std::result::Result<Option<(u64, LossTimes)>, ViewError> {
+    fn later_losses(&self) -> std::result::Result<Option<(u64, Vec<LossTime>)>, ViewError> {
         let Some(state) = retention::state(self.0.options.node.projection())? else { return Ok(None) };
         let held = self.0.held.lock();
         let all = held.values().filter_map(|held| held.look.as_ref()).flat_map(|look| &look.loss_times);
-        Ok(Some((state.restored_ms, all.filter(|(at_ms, _)| *at_ms >= state.restored_ms).copied().collect())))
+        Ok(Some((state.restored_ms, all.filter(|loss| loss.made_ms >= state.restored_ms).copied().collect())))
     }
 
     /// Whether a rollback has to be recorded now. The record has the present time, so if the clock is behind the lost backup, it is
     /// repeated when the clock passes that. An accepted loss counts too: its record may have been rolled back since.
-    fn is_record_due(&self, restored_ms: u64, losses: &[(u64, bool)]) -> bool {
+    fn is_record_due(&self, restored_ms: u64, losses: &[LossTime]) -> bool {
         let (now_ms, known) = (now_ms(), self.0.options.pair.rollback_doubts().loss);
         let is_due = |(made_ms, seen_ms): (u64, u64)| {
             restored_ms <= made_ms && (made_ms < now_ms || (restored_ms + 1..=now_ms).contains(&seen_ms))
         };
-        known.is_some_and(is_due) || losses.iter().any(|(made_ms, _)| *made_ms < now_ms)
+        known.is_some_and(is_due) || losses.iter().any(|loss| loss.made_ms < now_ms)
     }
 
     /// Records in the state that a target has backups of records that it lacks, so that no export is called complete.
@@ -135,7 +165,7 @@ impl BackupService {
         let options = &self.0.options;
         let is_needed = options.node.leads() && !self.is_rehearsal();
         let Some((restored_ms, losses)) = self.later_losses()?.filter(|_| is_needed) else { return Ok(()) };
-        if losses.iter().max().is_some_and(|(made_ms, _)| options.pair.note_loss(*made_ms)) {
+        if losses.iter().map(|loss| loss.made_ms).max().is_some_and(|made_ms| options.pair.note_loss(made_ms)) {
             self.0.lists.tenure.lock().is_waived = false;
             // The target's list may have the lost holds.
             self.forget_comparisons();
@@ -166,7 +196,7 @@ impl BackupService {
     /// A failing state.
     pub fn has_unrecorded_loss(&self) -> std::result::Result<bool, ViewError> {
         let Some((restored_ms, losses)) = self.later_losses()? else { return Ok(false) };
-        Ok(losses.iter().any(|(_, is_accepted)| !is_accepted) || self.is_record_due(restored_ms, &losses))
+        Ok(losses.iter().any(|loss| !loss.is_accepted) || self.is_record_due(restored_ms, &losses))
     }
 
     /// Finds lost records for a new leader while a job holds the target's lane. It writes nothing, so the inventory is the stored one.
@@ -187,12 +217,19 @@ impl BackupService {
         }
     }
 
-    /// Whether a list was read at a position that this log does not have.
-    fn lacks_position(&self, origin: &Origin, path: &str) -> bool {
+    fn position_of(&self, origin: &Origin, path: &str) -> Position {
         let node = &self.0.options.node;
-        origin.index > node.applied_index()
-            || node.log().lineage().epoch_at(origin.index).is_some_and(|epoch| epoch != origin.epoch)
-            || chain_of(path).zip(self.chain_at(origin.index)).is_some_and(|(theirs, own)| theirs != own)
+        let has_other_epoch = node.log().lineage().epoch_at(origin.index).is_some_and(|epoch| epoch != origin.epoch);
+        if origin.index > node.applied_index() || has_other_epoch {
+            return Position::Lacking;
+        }
+        match (chain_of(path), self.chain_at(origin.index)) {
+            // Version 0.3 has stored it, and no node remembers those.
+            (None, _) => Position::Own,
+            (Some(UNKNOWN_CHAIN), _) | (_, None) => Position::Trimmed,
+            (Some(theirs), Some(own)) if theirs == own => Position::Own,
+            _ => Position::Lacking,
+        }
     }
 
     /// See [`chain_of`].

@@ -22,6 +22,7 @@ mod lost;
 mod lost_lists;
 mod mounted;
 mod others;
+mod own_lists;
 mod preview;
 mod repair;
 mod retention_lists;
@@ -240,7 +241,7 @@ impl BackupService {
         let board = Board::open(&dir.join("jobs.json"), options.member);
         let told = board.clone();
         options.pair.tell_jobs(Box::new(move || told.list().into_iter().map(others::tell).collect()));
-        let lists = retention_lists::Lists::new(&options.node).map_err(std::io::Error::other)?;
+        let lists = retention_lists::Lists::new(&options.node, &options.data).map_err(std::io::Error::other)?;
         Ok(Self(Arc::new(Inner {
             options,
             board,

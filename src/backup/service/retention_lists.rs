@@ -1,6 +1,7 @@
 //! Keeps the [retention list](crate::retention_list) current in the data directory and on the targets.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -16,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::alarms::Alarm;
 use super::lost_lists::Standing;
+use super::own_lists::OwnLists;
 use super::tenure::Tenure;
 use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
@@ -32,13 +34,14 @@ pub(super) struct Lists {
     /// The epoch in which this node has led and completed the check of the targets' lists; 0: none.
     checked_epoch: AtomicU64,
     pub(super) tenure: Mutex<Tenure>,
+    pub(super) own: Mutex<OwnLists>,
 }
 
 impl Lists {
-    pub(super) fn new(node: &Node) -> Result<Self, ViewError> {
+    pub(super) fn new(node: &Node, data: &Path) -> Result<Self, ViewError> {
         let tenure = Tenure::new(role_of(node), retention::state(node.projection())?.as_ref(), now_ms());
         let (current, attempts, checked_epoch) = Default::default();
-        Ok(Self { current, attempts, checked_epoch, tenure: Mutex::new(tenure) })
+        Ok(Self { current, attempts, checked_epoch, tenure: Mutex::new(tenure), own: Mutex::new(OwnLists::read(data)) })
     }
 }
 
@@ -54,8 +57,8 @@ struct Attempt {
     is_running: bool,
     /// The epoch of the state and whether this node led, when the target's list was compared with it.
     role: (u64, bool),
-    /// The target's list may have holds or erasures that the state lacks, so it stays.
-    is_unapplied: bool,
+    /// The outcome of the last comparison that had one.
+    standing: Option<Standing>,
     /// The last epoch in which this node has led and compared the target's list with the state; 0: none.
     compared_epoch: u64,
 }
@@ -108,9 +111,24 @@ impl BackupService {
                 current.insert(Arc::new(RetentionList { origin, manifest, subjects }))
             }
         };
-        Ok(is_unused
+        let keys = if is_unused { None } else { self.list_keys().ok() };
+        let is_remembered =
+            keys.is_none_or(|(signer, recipients)| self.0.lists.own.lock().add(&list.digest(&signer, &recipients)));
+        let is_written = is_unused
             || RetentionList::read_local(&options.data).is_ok_and(|local| local == **list)
-            || list.write_local(&options.data).is_ok())
+            || list.write_local(&options.data).is_ok();
+        Ok(is_written && is_remembered)
+    }
+
+    /// The key that signs lists, and those that they are encrypted for.
+    fn list_keys(&self) -> Result<(Signer, Vec<Recipient>), Box<dyn std::error::Error>> {
+        let settings = self.settings()?;
+        let recipients: Vec<Recipient> =
+            settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
+        if settings.encrypted && recipients.is_empty() {
+            return Err("the settings have no public key".into());
+        }
+        Ok((Signer::from_pkcs8(&settings.signing_key.unwrap_or_default().bytes)?, recipients))
     }
 
     /// Stores a changed list in the background, also while a long job runs on the target.
@@ -122,25 +140,18 @@ impl BackupService {
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
         let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= BACKUP_RETRY_SECONDS);
-        let (role, is_unapplied) = (self.role(), last.is_some_and(|last| last.is_unapplied));
+        let (role, standing) = (self.role(), last.and_then(|last| last.standing));
         let is_paused =
             || retention::state(self.0.options.node.projection()).ok().flatten().is_some_and(|state| state.restored);
-        let is_due = is_retry_due || is_unapplied && role.1 && !is_paused();
+        let is_due = is_retry_due || standing == Some(Standing::Unapplied) && role.1 && !is_paused();
         if last.is_none_or(|last| {
             !last.is_running
                 && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
         }) {
             let compared_epoch = last.map_or(0, |last| last.compared_epoch);
             let has_changed = last.is_some_and(|last| !Arc::ptr_eq(&last.list, &list));
-            let attempt = Attempt {
-                list: list.clone(),
-                unconfirmed,
-                failed,
-                is_running: true,
-                role,
-                is_unapplied,
-                compared_epoch,
-            };
+            let attempt =
+                Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, standing, compared_epoch };
             attempts.insert(target.name.clone(), attempt);
             drop(attempts);
             // A look marks each new hold on the target, where that can be read without the key.
@@ -167,20 +178,14 @@ impl BackupService {
         (list, unconfirmed): (Arc<RetentionList>, Option<u64>),
         cancel: &CancellationToken,
     ) {
-        let (role, was_unapplied) = (self.role(), self.is_list_unapplied(&target.name));
+        let (role, last) = (self.role(), self.standing(&target.name));
         let mut compared_epoch = self.0.lists.attempts.lock().get(&target.name).map_or(0, |last| last.compared_epoch);
         let mut store = || -> Result<Standing, Box<dyn std::error::Error>> {
-            let settings = self.settings()?;
-            let recipients: Vec<Recipient> =
-                settings.recipients.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
-            if settings.encrypted && recipients.is_empty() {
-                return Err("the settings have no public key".into());
-            }
-            let signer = Signer::from_pkcs8(&settings.signing_key.unwrap_or_default().bytes)?;
+            let (signer, recipients) = self.list_keys()?;
             mounted::check(target, &self.scratch(&target.name))?;
             let repository = look::open(target, &self.0.options.data, cancel)?;
             let folder = folder(unconfirmed);
-            let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), was_unapplied)?;
+            let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), last)?;
             if role.1 {
                 compared_epoch = role.0;
             }
@@ -192,9 +197,19 @@ impl BackupService {
         };
         let stored = store()
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
-        let is_unapplied = stored.as_ref().map_or(was_unapplied, |standing| *standing == Standing::Unapplied);
-        let failed = stored.is_err().then(Instant::now);
-        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, is_unapplied, compared_epoch };
+        let standing = stored.as_ref().ok().copied().or(last);
+        let is_unproven = standing == Some(Standing::Unproven);
+        if is_unproven && standing != last {
+            // Also a waiver that covers another target's doubt.
+            self.0.lists.tenure.lock().is_waived = false;
+            tracing::warn!(
+                target = target.name,
+                "the target's encrypted retention list may be from a lost history. Set backup.drill_key, or check the holds and \
+                 periods and run `holdfast retention run`"
+            );
+        }
+        let failed = (stored.is_err() || is_unproven).then(Instant::now);
+        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, standing, compared_epoch };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
     }
 
@@ -226,7 +241,10 @@ impl BackupService {
         let targets = settings.targets.iter().filter(|target| target.enabled && !self.is_rehearsal());
         let (group, checked_epoch) = (&self.0.options.pair, &self.0.lists.checked_epoch);
         let is_dropped = !group.rollback_doubts().uncompared.is_subset(&self.targets_to_compare()?);
-        let is_doubtful = targets.clone().filter_map(look_of).any(|look| look.may_show_rollback(restored_ms));
+        let is_doubtful = targets.clone().any(|target| {
+            self.standing(&target.name) == Some(Standing::Unproven)
+                || look_of(target).is_some_and(|look| look.may_show_rollback(restored_ms))
+        });
         self.0.lists.tenure.lock().note_doubt(is_doubtful);
         let check = targets.map(of).chain(is_dropped.then_some(ListCheck::Failed)).max().unwrap_or(ListCheck::Done);
         // Also when a rotated disk returns after the check.
@@ -280,13 +298,14 @@ impl BackupService {
         role_of(&self.0.options.node)
     }
 
-    fn is_list_unapplied(&self, target: &str) -> bool {
-        self.0.lists.attempts.lock().get(target).is_some_and(|attempt| attempt.is_unapplied)
+    fn standing(&self, target: &str) -> Option<Standing> {
+        self.0.lists.attempts.lock().get(target)?.standing
     }
 
     /// The alarms about lists that this node cannot apply.
     pub(super) fn list_alarms(&self, targets: &[BackupTarget]) -> Vec<Alarm> {
-        let unapplied = targets.iter().filter(|target| target.enabled && self.is_list_unapplied(&target.name));
+        let unapplied =
+            targets.iter().filter(|target| target.enabled && self.standing(&target.name) == Some(Standing::Unapplied));
         let alarm = |target: &BackupTarget| Alarm {
             code: "retention_list_unapplied",
             target: Some(target.name.clone()),

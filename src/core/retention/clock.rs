@@ -47,7 +47,7 @@ impl ExpiryPause {
                 "Expiry is paused until the settings of all other sites have arrived. Check `holdfast site status`."
             }
             Self::BackupTarget => {
-                "Expiry is paused until every backup target has confirmed the legal holds. Connect the missing target. If the data is not from an older copy, `holdfast retention run` resumes expiry without it."
+                "Expiry is paused until every backup target has confirmed the legal holds and retention periods. Connect any missing target, and check the alarms. If the data is not from an older copy, `holdfast retention run` resumes expiry."
             }
         }
     }

@@ -107,6 +107,11 @@ impl Office {
         Person::from_answer(&server.api(), &log_in(&server.api(), &self.owner.username, PASSWORD).await.json())
     }
 
+    async fn start(&mut self) {
+        self.server.start_again().await;
+        self.owner = self.sign_in(&self.server).await;
+    }
+
     /// Stops the server for a copy of its machine, or to put that back.
     async fn snapshot(&mut self, put_back: bool) {
         let (image, data) = (self.place.path().join("image"), self.server.data().to_owned());
@@ -116,8 +121,7 @@ impl Office {
         } else {
             copy(&data, &image)
         }
-        self.server.start_again().await;
-        self.owner = self.sign_in(&self.server).await;
+        self.start().await;
     }
 
     /// Restores over the server's own data.
@@ -125,8 +129,7 @@ impl Office {
         self.server.stop().await;
         let command = restore(&self.folder(), self.server.data()).argument("--force");
         more.iter().fold(command, |command, word| command.argument(word)).run().await.expect(0);
-        self.server.start_again().await;
-        self.owner = self.sign_in(&self.server).await;
+        self.start().await;
     }
 
     /// What the channel reads after a restore on another machine, or why that is refused.

@@ -29,9 +29,30 @@ impl Office {
         }
     }
 
-    async fn start(&mut self) {
-        self.server.start_again().await;
-        self.owner = self.sign_in(&self.server).await;
+    async fn encrypt(&self) {
+        let key = holdfast_backup::crypt::Identity::generate().recipient();
+        run(&self.server, &format!("backup set --recipient {key} --encrypted true")).await;
+        self.back_up(true).await;
+    }
+
+    fn newest_list(&self) -> Option<std::ffi::OsString> {
+        let names = self.folder().join("retention").read_dir().ok()?.map(|entry| entry.unwrap().file_name());
+        names.filter(|name| name.len() > 64).max()
+    }
+
+    async fn until_list_follows(&self, before: Option<std::ffi::OsString>) {
+        until("the list is stored", async || (self.newest_list() != before).then_some(())).await;
+    }
+
+    /// Trims the log while the target is away, and brings it back after an admin has resumed expiry.
+    async fn trim_without_target(&self) {
+        run(&self.server, "backup target remove disk").await;
+        self.say_many(30).await;
+        crate::support::retention::scrub(&self.server).await;
+        run(&self.server, "retention run --confirm").await;
+        until("an export is called complete", async || self.complete_from_ms().await).await;
+        self.move_target(true);
+        run(&self.server, &format!("backup target add disk --directory {}", self.folder().display())).await;
     }
 
     fn move_target(&self, is_back: bool) {
@@ -143,22 +164,34 @@ async fn an_accepted_loss_shows_a_second_rollback_to_the_same_snapshot() {
     assert!(until("an export is called complete", async || office.complete_from_ms().await).await >= accepted_ms);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loss_cannot_be_accepted_until_the_level_allows_recording_the_rollback() {
+    let mut held = options();
+    held.env.push(("HOLDFAST_PAIR_LEVEL_MAX".to_owned(), "6".to_owned()));
+    let mut office = Office::with_hold(held).await;
+    office.lose_a_message(|| ()).await;
+    office.start().await;
+    office.until_paused("backup_target").await;
+    let accept = accept(&office.history("lost").await);
+    assert!(refused(&office.server, &accept).await.contains("has not recorded this rollback"));
+    office.server.stop().await;
+    office.server.change(|options| options.env.clear());
+    office.start().await;
+    office.until_paused("restore").await;
+    run(&office.server, &accept).await;
+}
+
 /// The rolled-back log repeats the lost epoch, and passes the position of the lost list before the target returns.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_encrypted_list_of_the_lost_period_pauses_expiry_once() {
     for (lost, written) in [(0, 30), (30, 0)] {
         let mut office = Office::with_hold(options()).await;
-        let key = holdfast_backup::crypt::Identity::generate().recipient();
-        run(&office.server, &format!("backup set --recipient {key} --encrypted true")).await;
-        office.back_up(true).await;
+        office.encrypt().await;
         office.snapshot(false).await;
-        let folder = office.folder().join("retention");
-        let newest =
-            || folder.read_dir().unwrap().map(|entry| entry.unwrap().file_name()).filter(|name| name.len() > 64).max();
-        let before = newest();
+        let before = office.newest_list();
         office.say_many(lost).await;
         crate::api::discovery::erase(&office.owner, &office.owner.invite("member", &[]).await.id, true).await;
-        until("the list is stored", async || (newest() != before).then_some(())).await;
+        office.until_list_follows(before).await;
         office.server.stop().await;
         office.move_target(false);
         copy(&office.place.path().join("image"), office.server.data());
@@ -182,19 +215,66 @@ async fn a_backup_that_the_trimmed_log_cannot_prove_pauses_expiry_again() {
     office.move_target(false);
     office.start().await;
     office.until_paused("backup_target").await;
-    run(&office.server, "backup target remove disk").await;
-    office.say_many(30).await;
-    crate::support::retention::scrub(&office.server).await;
-    run(&office.server, "retention run --confirm").await;
-    until("an export is called complete", async || office.complete_from_ms().await).await;
-    office.move_target(true);
-    run(&office.server, &format!("backup target add disk --directory {}", office.folder().display())).await;
+    office.trim_without_target().await;
     until("the alarm", async || office.owner.finding("backup_other_history").await).await;
     for _ in 0..2 {
         office.back_up(true).await;
     }
     assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], "backup_target");
     assert_eq!(office.complete_from_ms().await, None);
+}
+
+/// No backup follows the change, so only the target's list has it.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_longer_period_is_not_lost_when_the_log_is_trimmed_before_the_target_returns() {
+    for is_encrypted in [false, true] {
+        let mut office = Office::with_hold(options()).await;
+        if is_encrypted {
+            office.encrypt().await;
+        }
+        office.snapshot(false).await;
+        let before = office.newest_list();
+        run(&office.server, "retention set channels --preserve-for 4321").await;
+        office.until_list_follows(before).await;
+        office.server.stop().await;
+        let lost = office.newest_list();
+        office.move_target(false);
+        copy(&office.place.path().join("image"), office.server.data());
+        office.start().await;
+        office.trim_without_target().await;
+        if is_encrypted {
+            office.until_paused("backup_target").await;
+            office.back_up(true).await;
+            office.until_paused("backup_target").await;
+            assert_eq!((office.newest_list(), office.complete_from_ms().await), (lost.clone(), None));
+            assert!(office.owner.finding("retention_list_failing").await.is_some());
+        } else {
+            office.until_paused("restore").await;
+            assert!(run(&office.server, "--json retention").await.contains("4321"));
+        }
+        run(&office.server, "retention run --confirm").await;
+        office.back_up(true).await;
+        assert_eq!(office.newest_list() != lost, is_encrypted);
+        office.server.stop().await;
+        office.start().await;
+        until("an export is called complete", async || office.complete_from_ms().await).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_older_list_of_the_servers_own_history_pauses_nothing_after_the_log_is_trimmed() {
+    let mut office = Office::with_hold(options()).await;
+    office.encrypt().await;
+    office.server.stop().await;
+    let older = office.newest_list();
+    office.move_target(false);
+    office.start().await;
+    run(&office.server, "retention set channels --preserve-for 4321").await;
+    office.server.stop().await;
+    office.start().await;
+    office.trim_without_target().await;
+    office.until_list_follows(older).await;
+    assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], Value::Null);
 }
 
 /// A machine snapshot with memory is resumed like this.
