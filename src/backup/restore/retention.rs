@@ -146,6 +146,11 @@ impl Lists {
         Ok(())
     }
 
+    /// Lets the restored server tell them from a later list on another target.
+    pub(super) fn record_in(&self, data: &std::path::Path) -> Result<(), RestoreError> {
+        retention_list::write_restored(data, &self.lists).map_err(RestoreError::io("write to", data))
+    }
+
     /// The erasures and floors that the lists have.
     pub(super) fn removals(&self) -> Listed {
         Listed::of(self.lists.iter().map(|list| &list.manifest))

@@ -137,6 +137,23 @@ pub(crate) fn newest_first<'a>(
     Ok(paths.filter(move |path| !is_foreign(place, path, cluster)))
 }
 
+/// The restore, epoch and index of each list that the last restore has applied.
+const RESTORED_FILE: &str = "restored-lists.json";
+
+/// Records in a restored data directory which lists it has.
+pub(crate) fn write_restored(data: &Path, lists: &[RetentionList]) -> io::Result<()> {
+    let origins = Vec::from_iter(lists.iter().map(|list| [list.origin.restore, list.origin.epoch, list.origin.index]));
+    crate::scratch::write(&data.join("backup"), RESTORED_FILE, &origins)
+}
+
+/// Whether the restore of a data directory has applied this list or a later one of its history; `None` if it left no record.
+pub(crate) fn is_restored(data: &Path, origin: &Origin) -> Option<bool> {
+    let applied: Vec<[u64; 3]> = crate::scratch::read(&data.join("backup"), RESTORED_FILE)?;
+    let includes =
+        |[restore, epoch, index]: [u64; 3]| restore == origin.restore && (epoch, index) >= (origin.epoch, origin.index);
+    Some(applied.into_iter().any(includes))
+}
+
 pub(crate) fn local_path(data: &Path) -> PathBuf {
     data.join("backup").join("retention-list")
 }

@@ -1,5 +1,7 @@
 //! Applies what a target's retention list has and this server has lost, before the list is replaced.
 
+use std::cmp::Ordering;
+
 use holdfast_base::clock::now_ms;
 use holdfast_core::command::{Actor, Command, Envelope};
 use holdfast_core::keys::Key;
@@ -17,7 +19,7 @@ use crate::manifest::time_of;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
-use crate::retention_list::{Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, newest_first};
+use crate::retention_list::{Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, is_restored, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -41,7 +43,8 @@ pub(super) enum Standing {
 enum Position {
     Own,
     Lacking,
-    Trimmed,
+    /// The log is trimmed there, or the list is from before a restore that did not apply it.
+    Unknown,
 }
 
 /// When the last backup of a loss was made. A damaged manifest counts by its name, and a lost hold by its ID.
@@ -85,49 +88,77 @@ impl BackupService {
         fingerprint: &str,
         last: Option<Standing>,
     ) -> Result<Standing> {
-        let (options, node) = (&self.0.options, &self.0.options.node);
-        let mut lists = newest_first(place, folder, &options.cluster)?;
-        let (path, origin) = loop {
-            let Some(path) = lists.next() else { return Ok(Standing::Covered) };
+        let mut has_unknown_damage = false;
+        let mut standing = Standing::Covered;
+        for path in newest_first(place, folder, &self.0.options.cluster)? {
             match RetentionList::origin_of(place, &path, fingerprint) {
-                Ok(origin) => break (path, origin),
+                Ok(origin) => {
+                    standing = self.compare_intact((place, &path), &origin, fingerprint, last)?;
+                    break;
+                }
                 Err(error @ BackupError::Target(_)) => return Err(error.into()),
                 // The list before a damaged one may still have something.
-                Err(_) => {}
+                Err(_) => has_unknown_damage |= chain_of(&path).is_some() && !self.is_own(&path),
             }
-        };
-        let (view, leads) = (node.projection(), node.leads());
-        let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
-        // A restore has applied the lists from before it, and a node that follows may only be behind.
-        let applied = view.applied();
-        if origin.restore < restore || !leads && (origin.epoch, origin.index) > (applied.epoch, applied.index) {
-            return Ok(Standing::Covered);
         }
-        let position = if origin.restore > restore { Position::Lacking } else { self.position_of(&origin, &path) };
-        let is_unproven = position == Position::Trimmed && !self.0.lists.own.lock().contains(digest_of(&path));
+        let is_replaceable = matches!(standing, Standing::Covered | Standing::Superseded);
+        if has_unknown_damage && is_replaceable { self.keep_unreadable(Position::Unknown, last) } else { Ok(standing) }
+    }
+
+    fn is_own(&self, path: &str) -> bool {
+        self.0.lists.own.lock().contains(digest_of(path))
+    }
+
+    /// Pauses expiry for a list that may be a lost one, and keeps the list until an admin resumes it.
+    fn keep_unreadable(&self, position: Position, last: Option<Standing>) -> Result<Standing> {
+        let (view, leads) = (self.0.options.node.projection(), self.0.options.node.leads());
         // A state without holds and periods has no check that an admin could waive.
-        let is_other_history = position == Position::Lacking || is_unproven && retention::state(view)?.is_none();
-        let may_be_lost = is_other_history || is_unproven;
+        let is_lost = position == Position::Lacking || retention::state(view)?.is_none();
+        if is_lost && leads && last != Some(Standing::Unapplied) {
+            self.propose_blocking(Action::Reinstate(Manifest::default()).into())?;
+        }
+        let is_paused = retention::state(view)?.is_some_and(|state| state.restored);
+        let was_unapplied = last == Some(Standing::Unapplied);
+        Ok(if (is_lost || was_unapplied) && is_paused {
+            Standing::Unapplied
+        } else if is_lost && leads || (was_unapplied || last == Some(Standing::Unproven)) && self.is_check_waived()? {
+            Standing::Superseded
+        } else {
+            Standing::Unproven
+        })
+    }
+
+    fn compare_intact(
+        &self,
+        (place, path): (&dyn Place, &str),
+        origin: &Origin,
+        fingerprint: &str,
+        last: Option<Standing>,
+    ) -> Result<Standing> {
+        let (options, node) = (&self.0.options, &self.0.options.node);
+        let (view, leads, applied) = (node.projection(), node.leads(), node.projection().applied());
+        let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
+        let position = match origin.restore.cmp(&restore) {
+            // A restore reads one target. Version 0.3 did not record which lists it applied.
+            Ordering::Less if is_restored(&options.data, origin).unwrap_or_else(|| chain_of(path).is_none()) => {
+                return Ok(Standing::Covered);
+            }
+            Ordering::Less => Position::Unknown,
+            // A node that follows may only be behind.
+            _ if !leads && (origin.epoch, origin.index) > (applied.epoch, applied.index) => {
+                return Ok(Standing::Covered);
+            }
+            Ordering::Equal => self.position_of(origin, path),
+            Ordering::Greater => Position::Lacking,
+        };
+        let may_be_lost = position == Position::Lacking || position == Position::Unknown && !self.is_own(path);
         let covered = if may_be_lost && leads { Standing::Superseded } else { Standing::Covered };
         let keys = options.drill_key.as_deref().and_then(|path| read_identities(path).ok()).unwrap_or_default();
-        let lost = match RetentionList::fetch(place, &path, fingerprint, &keys) {
+        let lost = match RetentionList::fetch(place, path, fingerprint, &keys) {
             Ok(list) => list.lost_in(view, may_be_lost)?,
             Err(error @ BackupError::Target(_)) => return Err(error.into()),
-            Err(_) if !may_be_lost => Manifest::default(),
-            Err(_) => {
-                if is_other_history && leads && last != Some(Standing::Unapplied) {
-                    self.propose_blocking(Action::Reinstate(Manifest::default()).into())?;
-                }
-                let is_paused = retention::state(view)?.is_some_and(|state| state.restored);
-                let was_kept = matches!(last, Some(Standing::Unapplied | Standing::Unproven));
-                return Ok(if is_other_history && is_paused {
-                    Standing::Unapplied
-                } else if is_other_history && leads || was_kept && self.is_check_waived()? {
-                    Standing::Superseded
-                } else {
-                    Standing::Unproven
-                });
-            }
+            Err(_) if may_be_lost => return self.keep_unreadable(position, last),
+            Err(_) => Manifest::default(),
         };
         if lost.is_empty() || !leads {
             return Ok(if lost.is_empty() { covered } else { Standing::Unapplied });
@@ -166,7 +197,7 @@ impl BackupService {
         let is_needed = options.node.leads() && !self.is_rehearsal();
         let Some((restored_ms, losses)) = self.later_losses()?.filter(|_| is_needed) else { return Ok(()) };
         if losses.iter().map(|loss| loss.made_ms).max().is_some_and(|made_ms| options.pair.note_loss(made_ms)) {
-            self.0.lists.tenure.lock().is_waived = false;
+            self.0.lists.tenure.lock().note_new_doubt();
             // The target's list may have the lost holds.
             self.forget_comparisons();
         }
@@ -226,7 +257,7 @@ impl BackupService {
         match (chain_of(path), self.chain_at(origin.index)) {
             // Version 0.3 has stored it, and no node remembers those.
             (None, _) => Position::Own,
-            (Some(UNKNOWN_CHAIN), _) | (_, None) => Position::Trimmed,
+            (Some(UNKNOWN_CHAIN), _) | (_, None) => Position::Unknown,
             (Some(theirs), Some(own)) if theirs == own => Position::Own,
             _ => Position::Lacking,
         }

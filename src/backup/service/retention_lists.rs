@@ -199,18 +199,17 @@ impl BackupService {
             .inspect_err(|error| tracing::warn!(%error, target = target.name, "cannot store the retention list"));
         let standing = stored.as_ref().ok().copied().or(last);
         let is_unproven = standing == Some(Standing::Unproven);
-        if is_unproven && standing != last {
-            // Also a waiver that covers another target's doubt.
-            self.0.lists.tenure.lock().is_waived = false;
-            tracing::warn!(
-                target = target.name,
-                "the target's encrypted retention list may be from a lost history. Set backup.drill_key, or check the holds and \
-                 periods and run `holdfast retention run`"
-            );
-        }
         let failed = (stored.is_err() || is_unproven).then(Instant::now);
         let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, standing, compared_epoch };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
+        if is_unproven && standing != last {
+            self.0.lists.tenure.lock().note_new_doubt();
+            tracing::warn!(
+                target = target.name,
+                "the target's retention list cannot be read, and may be from a lost history. If it is encrypted, set \
+                 backup.drill_key. Otherwise check the holds and periods, and run `holdfast retention run`"
+            );
+        }
     }
 
     /// How far the check of the targets' lists is.

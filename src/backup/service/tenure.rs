@@ -38,8 +38,15 @@ impl Tenure {
     }
 
     /// A waiver does not cover a sign of a rollback that appears after it.
+    pub(super) fn note_new_doubt(&mut self) {
+        (self.is_waived, self.has_doubt) = (false, true);
+    }
+
+    /// Follows whether any target shows such a sign.
     pub(super) fn note_doubt(&mut self, has_doubt: bool) {
-        self.is_waived &= self.has_doubt || !has_doubt;
+        if has_doubt && !self.has_doubt {
+            self.note_new_doubt();
+        }
         self.has_doubt = has_doubt;
     }
 

@@ -277,6 +277,66 @@ async fn an_older_list_of_the_servers_own_history_pauses_nothing_after_the_log_i
     assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], Value::Null);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_list_pauses_expiry_only_if_it_may_be_a_lost_one() {
+    let mut office = Office::with_hold(options()).await;
+    office.snapshot(false).await;
+    for is_lost in [false, true] {
+        let before = office.newest_list();
+        run(&office.server, &format!("retention set channels --preserve-for {}", 1 + u8::from(is_lost))).await;
+        office.until_list_follows(before).await;
+        office.server.stop().await;
+        let damaged = office.newest_list();
+        std::fs::write(office.folder().join("retention").join(damaged.as_ref().unwrap()), "").unwrap();
+        if is_lost {
+            copy(&office.place.path().join("image"), office.server.data());
+        }
+        office.start().await;
+        if is_lost {
+            // The list before it has the first change.
+            office.until_paused("restore").await;
+            office.back_up(true).await;
+            assert_eq!(office.newest_list(), damaged);
+            run(&office.server, "retention run --confirm").await;
+            office.back_up(true).await;
+        }
+        office.until_list_follows(damaged).await;
+        assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], Value::Null);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_list_on_another_target_counts_after_a_restore() {
+    for is_encrypted in [false, true] {
+        let mut office = Office::with_hold(options()).await;
+        let (key, key_file) = (holdfast_backup::crypt::Identity::generate(), office.place.path().join("key"));
+        key.write_new(&key_file, "2027-01-01T00:00:00Z").unwrap();
+        if is_encrypted {
+            run(&office.server, &format!("backup set --recipient {} --encrypted true", key.recipient())).await;
+        }
+        office.back_up(true).await;
+        let usb = office.place.path().join("usb");
+        copy(&office.folder(), &usb);
+        let before = office.newest_list();
+        run(&office.server, &format!("hold place Later --channel {}", office.channel)).await;
+        office.until_list_follows(before).await;
+        office.server.stop().await;
+        let later = office.newest_list();
+        std::fs::remove_dir_all(office.server.data()).unwrap();
+        let command = restore(&usb, office.server.data()).argument("--replace-original");
+        let command =
+            if is_encrypted { command.argument("--key").argument(key_file.to_str().unwrap()) } else { command };
+        command.run().await.expect(0);
+        office.start().await;
+        if is_encrypted {
+            until("the alarm", async || office.owner.finding("retention_list_failing").await).await;
+            assert_eq!(office.newest_list(), later);
+        } else {
+            until("the hold is back", async || run(&office.server, "hold").await.contains("Later").then_some(())).await;
+        }
+    }
+}
+
 /// A machine snapshot with memory is resumed like this.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_targets_are_compared_again_when_the_clock_jumps() {
