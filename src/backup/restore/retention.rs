@@ -23,7 +23,7 @@ use super::first_run::FirstRun;
 use super::removals::{Listed, counted};
 use super::{Plan, RestoreError, RestoreOptions};
 use crate::BackupError;
-use crate::retention_list::{self, RetentionList};
+use crate::retention_list::{self, OwnLists, RetentionList};
 
 /// The newest list of the repository, and that of the data directory which is replaced.
 #[derive(Default)]
@@ -56,7 +56,7 @@ impl Lists {
         // What was erased or held in a rehearsal was only tried.
         for dir in data.into_iter().chain([destination]).filter(|dir| !is_rehearsal(dir)) {
             match RetentionList::read_local(dir) {
-                Ok(list) => found.lists.push(list),
+                Ok(list) => found.lists.push(RetentionList { known: OwnLists::read(dir).known(), ..list }),
                 Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
                 Err(error) => {
                     unusable = unusable.or(Some(format!("{}: {error}", retention_list::local_path(dir).display())))

@@ -2,8 +2,10 @@
 //! `retention/`, and a data directory in `backup/retention-list`. Must never accept a list of another signer or installation.
 
 mod lost;
+mod own;
 mod subjects;
 
+use std::collections::BTreeSet;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -11,6 +13,7 @@ use holdfast_base::ops::durable_file::write_private;
 use holdfast_core::retention::manifest::Manifest;
 use prost::Message as _;
 
+pub(crate) use self::own::{Known, OwnLists};
 pub(crate) use self::subjects::Subjects;
 use crate::BackupError;
 use crate::crypt::{Encrypting, Identity, Recipient, decrypt};
@@ -41,6 +44,9 @@ pub(crate) struct RetentionList {
     pub(crate) manifest: Manifest,
     #[prost(message, required, tag = "3")]
     pub(crate) subjects: Subjects,
+    /// Empty in a node's current list.
+    #[prost(message, required, tag = "4")]
+    pub(crate) known: Known,
 }
 
 /// A list in a repository.
@@ -48,7 +54,7 @@ pub(crate) struct RetentionList {
 struct Sealed {
     #[prost(message, required, tag = "1")]
     origin: Origin,
-    /// The [`Manifest`], followed by its [`Subjects`].
+    /// The [`Manifest`], followed by its [`Subjects`] and [`Known`].
     #[prost(bytes = "vec", tag = "2")]
     content: Vec<u8>,
     #[prost(bool, tag = "3")]
@@ -116,6 +122,7 @@ pub(crate) struct Placement {
     pub(crate) chain: Option<String>,
     /// The newest list is of a lost history, so its position says nothing.
     pub(crate) supersedes: bool,
+    pub(crate) known: Known,
 }
 
 /// Whether a list is intact and belongs to another installation, which shares the repository.
@@ -143,15 +150,25 @@ const RESTORED_FILE: &str = "restored-lists.json";
 /// Records in a restored data directory which lists it has.
 pub(crate) fn write_restored(data: &Path, lists: &[RetentionList]) -> io::Result<()> {
     let origins = Vec::from_iter(lists.iter().map(|list| [list.origin.restore, list.origin.epoch, list.origin.index]));
-    crate::scratch::write(&data.join("backup"), RESTORED_FILE, &origins)
+    crate::scratch::write(&data.join("backup"), RESTORED_FILE, &origins)?;
+    OwnLists::inherit(data, lists)
 }
 
-/// Whether the restore of a data directory has applied this list or a later one of its history; `None` if it left no record.
-pub(crate) fn is_restored(data: &Path, origin: &Origin) -> Option<bool> {
-    let applied: Vec<[u64; 3]> = crate::scratch::read(&data.join("backup"), RESTORED_FILE)?;
+fn read_restored(data: &Path) -> Option<Vec<[u64; 3]>> {
+    crate::scratch::read(&data.join("backup"), RESTORED_FILE)
+}
+
+/// Whether the restore of a data directory has applied this list of version 0.3 or a later one. That version's restores left no record.
+pub(crate) fn is_restored(data: &Path, origin: &Origin) -> bool {
     let includes =
         |[restore, epoch, index]: [u64; 3]| restore == origin.restore && (epoch, index) >= (origin.epoch, origin.index);
-    Some(applied.into_iter().any(includes))
+    read_restored(data).is_none_or(|applied| applied.into_iter().any(includes))
+}
+
+/// The folders in which the servers before a data directory's restore may have stored lists.
+pub(crate) fn earlier_folders(data: &Path) -> BTreeSet<String> {
+    let restores = read_restored(data).into_iter().flatten().map(|[restore, ..]| Some(restore).filter(|id| *id != 0));
+    restores.chain([None]).map(folder).collect()
 }
 
 pub(crate) fn local_path(data: &Path) -> PathBuf {
@@ -183,9 +200,11 @@ impl RetentionList {
             let encrypted = std::mem::take(&mut content);
             decrypt(&encrypted[..], keys)?.read_to_end(&mut content).map_err(|error| unusable(path, &error))?;
         }
-        let parts = Manifest::decode(&content[..]).and_then(|manifest| Ok((manifest, Subjects::decode(&content[..])?)));
-        let (manifest, subjects) = parts.map_err(|error| unusable(path, &error))?;
-        Ok(Self { origin, manifest, subjects })
+        let decode = || -> Result<Self, prost::DecodeError> {
+            let (manifest, subjects) = (Manifest::decode(&content[..])?, Subjects::decode(&content[..])?);
+            Ok(Self { origin, manifest, subjects, known: Known::decode(&content[..])? })
+        };
+        decode().map_err(|error| unusable(path, &error))
     }
 
     /// Where the list at a path was read, which needs no key.
@@ -227,7 +246,7 @@ impl RetentionList {
         })?;
         let chain = placement.chain.as_deref().unwrap_or(UNKNOWN_CHAIN);
         let (path, is_encrypted) = (format!("{folder}/{number:010}-{chain}-{digest}"), !recipients.is_empty());
-        let mut content = self.content();
+        let mut content = [self.content(), placement.known.encode_to_vec()].concat();
         if is_encrypted {
             let plain = std::mem::take(&mut content);
             Encrypting::new(&plain[..], recipients)?

@@ -19,7 +19,9 @@ use crate::manifest::time_of;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
-use crate::retention_list::{Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, is_restored, newest_first};
+use crate::retention_list::{
+    Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, earlier_folders, is_restored, newest_first,
+};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -43,7 +45,7 @@ pub(super) enum Standing {
 enum Position {
     Own,
     Lacking,
-    /// The log is trimmed there, or the list is from before a restore that did not apply it.
+    /// The log is trimmed there, or the list is from before a restore.
     Unknown,
 }
 
@@ -81,8 +83,28 @@ fn unreadable_losses_ms(survey: &Survey) -> Vec<u64> {
 }
 
 impl BackupService {
+    /// Compares the lists in this server's `folder` and, after a restore, those of the servers before it, which it never replaces.
     /// `last` is the outcome of the last comparison. An admin ends an unapplied or unproven one by requesting a run.
-    pub(super) fn compare_list(
+    pub(super) fn compare_lists(
+        &self,
+        (place, folder): (&dyn Place, &str),
+        fingerprint: &str,
+        last: Option<Standing>,
+    ) -> Result<Standing> {
+        let options = &self.0.options;
+        for earlier in earlier_folders(&options.data).iter().filter(|earlier| *earlier != folder) {
+            let newest = newest_first(place, earlier, &options.cluster)?.next();
+            let Some(newest) = newest.filter(|path| !self.is_own(path)) else { continue };
+            match self.compare_folder((place, earlier), fingerprint, last)? {
+                Standing::Covered => {}
+                Standing::Superseded => drop(self.0.lists.own.lock().add(digest_of(&newest))),
+                standing => return Ok(standing),
+            }
+        }
+        self.compare_folder((place, folder), fingerprint, last)
+    }
+
+    fn compare_folder(
         &self,
         (place, folder): (&dyn Place, &str),
         fingerprint: &str,
@@ -139,8 +161,8 @@ impl BackupService {
         let (view, leads, applied) = (node.projection(), node.leads(), node.projection().applied());
         let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
         let position = match origin.restore.cmp(&restore) {
-            // A restore reads one target. Version 0.3 did not record which lists it applied.
-            Ordering::Less if is_restored(&options.data, origin).unwrap_or_else(|| chain_of(path).is_none()) => {
+            // No node remembers the lists of version 0.3.
+            Ordering::Less if chain_of(path).is_none() && is_restored(&options.data, origin) => {
                 return Ok(Standing::Covered);
             }
             Ordering::Less => Position::Unknown,

@@ -22,7 +22,6 @@ mod lost;
 mod lost_lists;
 mod mounted;
 mod others;
-mod own_lists;
 mod preview;
 mod repair;
 mod retention_lists;

@@ -17,13 +17,12 @@ use tokio_util::sync::CancellationToken;
 
 use super::alarms::Alarm;
 use super::lost_lists::Standing;
-use super::own_lists::OwnLists;
 use super::tenure::Tenure;
 use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
 use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
 use crate::manifest::Signer;
-use crate::retention_list::{Origin, Placement, RetentionList, Subjects, folder, local_path};
+use crate::retention_list::{Known, Origin, OwnLists, Placement, RetentionList, Subjects, folder, local_path};
 
 /// What this node has stored.
 pub(super) struct Lists {
@@ -51,8 +50,7 @@ fn role_of(node: &Node) -> (u64, bool) {
 
 struct Attempt {
     list: Arc<RetentionList>,
-    /// The restore whose folder it goes to.
-    unconfirmed: Option<u64>,
+    destination: Destination,
     failed: Option<Instant>,
     is_running: bool,
     /// The epoch of the state and whether this node led, when the target's list was compared with it.
@@ -66,7 +64,7 @@ struct Attempt {
 /// Whether the state has been checked against the targets' lists since this node began to lead. It may be a rolled-back copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ListCheck {
-    /// Every target has been compared, or has no list of this history.
+    /// Every target has been compared.
     Done,
     /// A target does not answer, lacks its backups as an unmounted disk does, may show a rollback, or was disabled or removed before it was compared.
     Failed,
@@ -74,9 +72,21 @@ pub enum ListCheck {
     Pending,
 }
 
-/// An unreachable target has its own alarm, and an empty one gets the list with its first backup.
-fn takes_list(look: &look::Look) -> bool {
-    look.error.is_none() && !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none())
+/// Where a list goes on a target.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Destination {
+    /// The restore whose folder it goes to.
+    unconfirmed: Option<u64>,
+    /// Otherwise the target's lists are only compared.
+    is_stored: bool,
+}
+
+impl Destination {
+    /// An empty target gets the list with its first backup, and so does that of an unconfirmed restore.
+    fn of(look: &look::Look) -> Self {
+        let is_stored = !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none());
+        Self { unconfirmed: look.unconfirmed, is_stored }
+    }
 }
 
 impl BackupService {
@@ -108,7 +118,7 @@ impl BackupService {
             Some(list) => list,
             None => {
                 let subjects = Subjects::read(view, &manifest)?;
-                current.insert(Arc::new(RetentionList { origin, manifest, subjects }))
+                current.insert(Arc::new(RetentionList { origin, manifest, subjects, known: Known::default() }))
             }
         };
         let keys = if is_unused { None } else { self.list_keys().ok() };
@@ -135,7 +145,10 @@ impl BackupService {
     pub(super) fn store_list_if_changed(&self, target: &BackupTarget) {
         let Some(list) = self.0.lists.current.try_lock().and_then(|current| current.clone()) else { return };
         let look = self.0.held.lock().get(&target.name).and_then(|held| held.look.clone());
-        let Some(unconfirmed) = look.filter(|look| takes_list(look)).map(|look| look.unconfirmed) else { return };
+        // An unreachable target has its own alarm.
+        let Some(destination) = look.as_deref().filter(|look| look.error.is_none()).map(Destination::of) else {
+            return;
+        };
         let mut attempts = self.0.lists.attempts.lock();
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
@@ -146,12 +159,12 @@ impl BackupService {
         let is_due = is_retry_due || standing == Some(Standing::Unapplied) && role.1 && !is_paused();
         if last.is_none_or(|last| {
             !last.is_running
-                && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.unconfirmed, last.role) != (unconfirmed, role))
+                && (is_due || !Arc::ptr_eq(&last.list, &list) || (last.destination, last.role) != (destination, role))
         }) {
             let compared_epoch = last.map_or(0, |last| last.compared_epoch);
             let has_changed = last.is_some_and(|last| !Arc::ptr_eq(&last.list, &list));
             let attempt =
-                Attempt { list: list.clone(), unconfirmed, failed, is_running: true, role, standing, compared_epoch };
+                Attempt { list: list.clone(), destination, failed, is_running: true, role, standing, compared_epoch };
             attempts.insert(target.name.clone(), attempt);
             drop(attempts);
             // A look marks each new hold on the target, where that can be read without the key.
@@ -160,7 +173,7 @@ impl BackupService {
             }
             let (service, target) = (self.clone(), target.clone());
             tokio::task::spawn_blocking(move || {
-                service.store_list(&target, (list, unconfirmed), &CancellationToken::new())
+                service.store_list(&target, (list, destination), &CancellationToken::new())
             });
         }
     }
@@ -168,14 +181,14 @@ impl BackupService {
     /// Checks the target's list as part of a backup, and replaces it if it is old or damaged.
     pub(super) fn store_list_now(&self, target: &BackupTarget, unconfirmed: Option<u64>, cancel: &CancellationToken) {
         if let Some(list) = self.refresh_list().ok().and_then(|_| self.0.lists.current.lock().clone()) {
-            self.store_list(target, (list, unconfirmed), cancel);
+            self.store_list(target, (list, Destination { unconfirmed, is_stored: true }), cancel);
         }
     }
 
     fn store_list(
         &self,
         target: &BackupTarget,
-        (list, unconfirmed): (Arc<RetentionList>, Option<u64>),
+        (list, destination): (Arc<RetentionList>, Destination),
         cancel: &CancellationToken,
     ) {
         let (role, last) = (self.role(), self.standing(&target.name));
@@ -184,14 +197,15 @@ impl BackupService {
             let (signer, recipients) = self.list_keys()?;
             mounted::check(target, &self.scratch(&target.name))?;
             let repository = look::open(target, &self.0.options.data, cancel)?;
-            let folder = folder(unconfirmed);
-            let standing = self.compare_list((repository.place(), &folder), &signer.fingerprint(), last)?;
+            let folder = folder(destination.unconfirmed);
+            let standing = self.compare_lists((repository.place(), &folder), &signer.fingerprint(), last)?;
             if role.1 {
                 compared_epoch = role.0;
             }
-            if matches!(standing, Standing::Covered | Standing::Superseded) {
+            if destination.is_stored && matches!(standing, Standing::Covered | Standing::Superseded) {
                 let (chain, supersedes) = (self.chain_at(list.origin.index), standing == Standing::Superseded);
-                list.store((&repository, &folder), &signer, &recipients, Placement { chain, supersedes })?;
+                let placement = Placement { chain, supersedes, known: self.0.lists.own.lock().known() };
+                list.store((&repository, &folder), &signer, &recipients, placement)?;
             }
             Ok(standing)
         };
@@ -200,7 +214,7 @@ impl BackupService {
         let standing = stored.as_ref().ok().copied().or(last);
         let is_unproven = standing == Some(Standing::Unproven);
         let failed = (stored.is_err() || is_unproven).then(Instant::now);
-        let attempt = Attempt { list, unconfirmed, failed, is_running: false, role, standing, compared_epoch };
+        let attempt = Attempt { list, destination, failed, is_running: false, role, standing, compared_epoch };
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
         if is_unproven && standing != last {
             self.0.lists.tenure.lock().note_new_doubt();
@@ -225,13 +239,12 @@ impl BackupService {
             let look = look_of(target);
             match (self.0.lists.attempts.lock().get(&target.name), look) {
                 // A new backup on an unmounted disk hides the list that matters.
-                (_, Some(look)) if look.lacks_backups => ListCheck::Failed,
+                (_, Some(look)) if look.lacks_backups || look.backups.is_empty() => ListCheck::Failed,
                 (Some(attempt), Some(look)) if attempt.compared_epoch == epoch && look.leader_epoch == Some(epoch) => {
                     ListCheck::Done
                 }
                 (Some(attempt), _) if attempt.failed.is_some() => ListCheck::Failed,
-                (_, Some(look)) if look.error.is_some() || look.backups.is_empty() => ListCheck::Failed,
-                (_, Some(look)) if !takes_list(&look) => ListCheck::Done,
+                (_, Some(look)) if look.error.is_some() => ListCheck::Failed,
                 _ if now_ms().abs_diff(begun_ms) > BACKUP_RETRY_SECONDS * 1_000 => ListCheck::Failed,
                 _ => ListCheck::Pending,
             }

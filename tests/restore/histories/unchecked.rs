@@ -29,10 +29,13 @@ impl Office {
         }
     }
 
-    async fn encrypt(&self) {
-        let key = holdfast_backup::crypt::Identity::generate().recipient();
-        run(&self.server, &format!("backup set --recipient {key} --encrypted true")).await;
+    /// Returns the path of the private key.
+    async fn encrypt(&self) -> String {
+        let (key, file) = (holdfast_backup::crypt::Identity::generate(), self.place.path().join("key"));
+        key.write_new(&file, "2027-01-01T00:00:00Z").unwrap();
+        run(&self.server, &format!("backup set --recipient {} --encrypted true", key.recipient())).await;
         self.back_up(true).await;
+        file.display().to_string()
     }
 
     fn newest_list(&self) -> Option<std::ffi::OsString> {
@@ -307,14 +310,9 @@ async fn a_damaged_list_pauses_expiry_only_if_it_may_be_a_lost_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_later_list_on_another_target_counts_after_a_restore() {
-    for is_encrypted in [false, true] {
+    for (is_encrypted, replaces) in [(false, true), (false, false), (true, true), (true, false)] {
         let mut office = Office::with_hold(options()).await;
-        let (key, key_file) = (holdfast_backup::crypt::Identity::generate(), office.place.path().join("key"));
-        key.write_new(&key_file, "2027-01-01T00:00:00Z").unwrap();
-        if is_encrypted {
-            run(&office.server, &format!("backup set --recipient {} --encrypted true", key.recipient())).await;
-        }
-        office.back_up(true).await;
+        let key = if is_encrypted { Some(office.encrypt().await) } else { None };
         let usb = office.place.path().join("usb");
         copy(&office.folder(), &usb);
         let before = office.newest_list();
@@ -323,18 +321,42 @@ async fn a_later_list_on_another_target_counts_after_a_restore() {
         office.server.stop().await;
         let later = office.newest_list();
         std::fs::remove_dir_all(office.server.data()).unwrap();
-        let command = restore(&usb, office.server.data()).argument("--replace-original");
-        let command =
-            if is_encrypted { command.argument("--key").argument(key_file.to_str().unwrap()) } else { command };
+        let command = restore(&usb, office.server.data());
+        let command = if replaces { command.argument("--replace-original") } else { command };
+        let command = key.iter().fold(command, |command, key| command.argument("--key").argument(key));
         command.run().await.expect(0);
         office.start().await;
         if is_encrypted {
             until("the alarm", async || office.owner.finding("retention_list_failing").await).await;
             assert_eq!(office.newest_list(), later);
+            run(&office.server, "retention run --confirm").await;
+            for _ in 0..2 {
+                office.back_up(true).await;
+                assert_eq!(office.owner.api.get("/admin/retention").await.json()["paused"], Value::Null);
+            }
         } else {
             until("the hold is back", async || run(&office.server, "hold").await.contains("Later").then_some(())).await;
         }
+        assert!(replaces || office.newest_list() == later);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_server_recognizes_an_older_encrypted_list_of_the_original() {
+    let mut office = Office::with_hold(options()).await;
+    let key = office.encrypt().await;
+    let (usb, older) = (office.place.path().join("usb"), office.newest_list());
+    copy(&office.folder(), &usb);
+    run(&office.server, "retention set channels --preserve-for 9").await;
+    office.until_list_follows(older.clone()).await;
+    office.server.stop().await;
+    std::fs::remove_dir_all(office.server.data()).unwrap();
+    let command = restore(&office.folder(), office.server.data()).argument("--replace-original");
+    command.argument("--key").argument(&key).run().await.expect(0);
+    copy(&usb, &office.folder());
+    office.start().await;
+    office.until_list_follows(older).await;
+    assert!(office.owner.finding("retention_list_failing").await.is_none());
 }
 
 /// A machine snapshot with memory is resumed like this.
