@@ -365,7 +365,7 @@ fn build_and_place(
     let keeps_ca = options.in_use.is_some() || machine.has_trusted_certificates();
     let new_ca = !keeps_ca && plan.extras().is_empty() && !plan.is_encrypted();
     report.notes.clone_from(&lists.warnings);
-    lists.record_in(staging.dir())?;
+    lists.record_in(staging.dir(), plan)?;
     let listed = lists.removals();
     let commands = lists.into_commands(opened.node.projection()).map_err(RestoreError::state)?;
     if !commands.is_empty() {

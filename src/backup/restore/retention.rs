@@ -23,7 +23,7 @@ use super::first_run::FirstRun;
 use super::removals::{Listed, counted};
 use super::{Plan, RestoreError, RestoreOptions};
 use crate::BackupError;
-use crate::retention_list::{self, OwnLists, RetentionList};
+use crate::retention_list::{self, OwnLists, Restored, RetentionList};
 
 /// The newest list of the repository, and that of the data directory which is replaced.
 #[derive(Default)]
@@ -147,8 +147,9 @@ impl Lists {
     }
 
     /// Lets the restored server tell them from a later list on another target.
-    pub(super) fn record_in(&self, data: &std::path::Path) -> Result<(), RestoreError> {
-        retention_list::write_restored(data, &self.lists).map_err(RestoreError::io("write to", data))
+    pub(super) fn record_in(&self, data: &std::path::Path, plan: &Plan) -> Result<(), RestoreError> {
+        let predecessor = plan.list_restores.iter().find_map(|(restore, is_own)| is_own.then_some(*restore));
+        Restored::write(data, predecessor, &self.lists).map_err(RestoreError::io("write to", data))
     }
 
     /// The erasures and floors that the lists have.

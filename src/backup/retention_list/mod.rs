@@ -3,9 +3,9 @@
 
 mod lost;
 mod own;
+mod restored;
 mod subjects;
 
-use std::collections::BTreeSet;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -14,6 +14,7 @@ use holdfast_core::retention::manifest::Manifest;
 use prost::Message as _;
 
 pub(crate) use self::own::{Known, OwnLists};
+pub(crate) use self::restored::Restored;
 pub(crate) use self::subjects::Subjects;
 use crate::BackupError;
 use crate::crypt::{Encrypting, Identity, Recipient, decrypt};
@@ -142,33 +143,6 @@ pub(crate) fn newest_first<'a>(
 ) -> Result<impl Iterator<Item = String> + use<'a>, TargetError> {
     let paths = stored(place, folder)?.into_iter().rev().map(|(_, path)| path);
     Ok(paths.filter(move |path| !is_foreign(place, path, cluster)))
-}
-
-/// The restore, epoch and index of each list that the last restore has applied.
-const RESTORED_FILE: &str = "restored-lists.json";
-
-/// Records in a restored data directory which lists it has.
-pub(crate) fn write_restored(data: &Path, lists: &[RetentionList]) -> io::Result<()> {
-    let origins = Vec::from_iter(lists.iter().map(|list| [list.origin.restore, list.origin.epoch, list.origin.index]));
-    crate::scratch::write(&data.join("backup"), RESTORED_FILE, &origins)?;
-    OwnLists::inherit(data, lists)
-}
-
-fn read_restored(data: &Path) -> Option<Vec<[u64; 3]>> {
-    crate::scratch::read(&data.join("backup"), RESTORED_FILE)
-}
-
-/// Whether the restore of a data directory has applied this list of version 0.3 or a later one. That version's restores left no record.
-pub(crate) fn is_restored(data: &Path, origin: &Origin) -> bool {
-    let includes =
-        |[restore, epoch, index]: [u64; 3]| restore == origin.restore && (epoch, index) >= (origin.epoch, origin.index);
-    read_restored(data).is_none_or(|applied| applied.into_iter().any(includes))
-}
-
-/// The folders in which the servers before a data directory's restore may have stored lists.
-pub(crate) fn earlier_folders(data: &Path) -> BTreeSet<String> {
-    let restores = read_restored(data).into_iter().flatten().map(|[restore, ..]| Some(restore).filter(|id| *id != 0));
-    restores.chain([None]).map(folder).collect()
 }
 
 pub(crate) fn local_path(data: &Path) -> PathBuf {

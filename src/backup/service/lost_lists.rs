@@ -19,9 +19,7 @@ use crate::manifest::time_of;
 use crate::repository::survey::{LossKind, Survey, Verdict};
 use crate::repository::{Place, Repository};
 use crate::restore::loss::first_record_after;
-use crate::retention_list::{
-    Origin, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, earlier_folders, is_restored, newest_first,
-};
+use crate::retention_list::{Origin, Restored, RetentionList, UNKNOWN_CHAIN, chain_of, digest_of, newest_first};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -92,10 +90,11 @@ impl BackupService {
         last: Option<Standing>,
     ) -> Result<Standing> {
         let options = &self.0.options;
-        for earlier in earlier_folders(&options.data).iter().filter(|earlier| *earlier != folder) {
-            let newest = newest_first(place, earlier, &options.cluster)?.next();
+        let folders = Restored::read(&options.data).into_iter().flat_map(Restored::folders);
+        for earlier in folders.filter(|earlier| earlier != folder) {
+            let newest = newest_first(place, &earlier, &options.cluster)?.next();
             let Some(newest) = newest.filter(|path| !self.is_own(path)) else { continue };
-            match self.compare_folder((place, earlier), fingerprint, last)? {
+            match self.compare_folder((place, &earlier), fingerprint, last)? {
                 Standing::Covered => {}
                 Standing::Superseded => drop(self.0.lists.own.lock().add(digest_of(&newest))),
                 standing => return Ok(standing),
@@ -160,9 +159,10 @@ impl BackupService {
         let (options, node) = (&self.0.options, &self.0.options.node);
         let (view, leads, applied) = (node.projection(), node.leads(), node.projection().applied());
         let restore = view.row::<Reference>(Key::LastRestore)?.map_or(0, |row| row.id);
+        let is_applied = || Restored::read(&options.data).is_none_or(|restored| restored.reaches(origin));
         let position = match origin.restore.cmp(&restore) {
             // No node remembers the lists of version 0.3.
-            Ordering::Less if chain_of(path).is_none() && is_restored(&options.data, origin) => {
+            Ordering::Less if chain_of(path).is_none() && is_applied() => {
                 return Ok(Standing::Covered);
             }
             Ordering::Less => Position::Unknown,

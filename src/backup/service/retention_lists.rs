@@ -79,13 +79,16 @@ struct Destination {
     unconfirmed: Option<u64>,
     /// Otherwise the target's lists are only compared.
     is_stored: bool,
+    /// When its last backup was finished, and how many lost holds it shows. These change with the disk, or when another server writes.
+    seen: (u64, usize),
 }
 
 impl Destination {
     /// An empty target gets the list with its first backup, and so does that of an unconfirmed restore.
     fn of(look: &look::Look) -> Self {
         let is_stored = !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none());
-        Self { unconfirmed: look.unconfirmed, is_stored }
+        let finished_ms = look.backups.iter().chain(&look.others).map(|one| one.finished_ms).max().unwrap_or(0);
+        Self { unconfirmed: look.unconfirmed, is_stored, seen: (finished_ms, look.holds_lost) }
     }
 }
 
@@ -181,7 +184,7 @@ impl BackupService {
     /// Checks the target's list as part of a backup, and replaces it if it is old or damaged.
     pub(super) fn store_list_now(&self, target: &BackupTarget, unconfirmed: Option<u64>, cancel: &CancellationToken) {
         if let Some(list) = self.refresh_list().ok().and_then(|_| self.0.lists.current.lock().clone()) {
-            self.store_list(target, (list, Destination { unconfirmed, is_stored: true }), cancel);
+            self.store_list(target, (list, Destination { unconfirmed, is_stored: true, seen: (0, 0) }), cancel);
         }
     }
 
@@ -335,6 +338,9 @@ impl BackupService {
     #[must_use]
     pub fn is_list_failing(&self, target: &str) -> bool {
         let attempts = self.0.lists.attempts.lock();
-        attempts.get(target).is_some_and(|attempt| attempt.failed.is_some() && !attempt.list.manifest.is_empty())
+        attempts.get(target).is_some_and(|attempt| {
+            attempt.standing == Some(Standing::Unproven)
+                || attempt.failed.is_some() && !attempt.list.manifest.is_empty()
+        })
     }
 }

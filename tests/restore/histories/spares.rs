@@ -80,3 +80,24 @@ async fn the_erasure_of_a_spare_does_not_reach_a_later_replacement_of_the_origin
     office.back_up(false).await;
     assert_eq!(office.restored(&[]).await.unwrap(), ["first", "Anna's"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_erasure_on_a_running_spare_does_not_reach_the_restored_original() {
+    let mut office = Office::open().await;
+    let anna = office.owner.invite("member", &[&office.channel]).await;
+    let other = office.owner.invite("member", &[]).await;
+    anna.say(&office.channel, "Anna's").await;
+    let last = office.back_up(false).await;
+    let data = office.place.path().join("spare");
+    restore(&office.folder(), &data).run().await.expect(0);
+    let spare = Server::start(options().data(&data)).await;
+    let tester = office.sign_in(&spare).await;
+    crate::api::discovery::erase(&tester, &other.id, true).await;
+    back_up_on(&tester.api, "disk", false).await;
+    office.go_back(&["--replace-original", "--backup", &last]).await;
+    crate::api::discovery::erase(&tester, &anna.id, true).await;
+    back_up_on(&tester.api, "disk", false).await;
+    office.back_up(false).await;
+    let erasures = run(&office.server, "--json retention erasures").await;
+    assert!(erasures.contains(&other.id) && !erasures.contains(&anna.id), "{erasures}");
+}

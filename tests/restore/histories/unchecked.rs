@@ -38,6 +38,10 @@ impl Office {
         file.display().to_string()
     }
 
+    async fn preserves_for(&self, days: u32) -> bool {
+        self.owner.api.get("/admin/retention").await.json().to_string().contains(&format!(r#""preserve_days":{days}"#))
+    }
+
     fn newest_list(&self) -> Option<std::ffi::OsString> {
         let names = self.folder().join("retention").read_dir().ok()?.map(|entry| entry.unwrap().file_name());
         names.filter(|name| name.len() > 64).max()
@@ -253,7 +257,7 @@ async fn a_longer_period_is_not_lost_when_the_log_is_trimmed_before_the_target_r
             assert!(office.owner.finding("retention_list_failing").await.is_some());
         } else {
             office.until_paused("restore").await;
-            assert!(run(&office.server, "--json retention").await.contains("4321"));
+            assert!(office.preserves_for(4_321).await);
         }
         run(&office.server, "retention run --confirm").await;
         office.back_up(true).await;
@@ -357,6 +361,31 @@ async fn a_restored_server_recognizes_an_older_encrypted_list_of_the_original() 
     office.start().await;
     office.until_list_follows(older).await;
     assert!(office.owner.finding("retention_list_failing").await.is_none());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_swapped_disk_is_compared_before_its_next_backup() {
+    let mut office = Office::with_hold(options()).await;
+    let first = office.place.path().join("first");
+    copy(&office.folder(), &first);
+    run(&office.server, "retention set channels --preserve-for 4321").await;
+    office.back_up(false).await;
+    office.server.stop().await;
+    office.move_target(false);
+    copy(&first, &office.folder());
+    std::fs::remove_dir_all(office.server.data()).unwrap();
+    restore(&office.folder(), office.server.data()).argument("--replace-original").run().await.expect(0);
+    office.start().await;
+    run(&office.server, "retention run --confirm").await;
+    until("the first disk is compared", async || office.complete_from_ms().await).await;
+    std::fs::remove_dir_all(office.folder()).unwrap();
+    office.move_target(true);
+    // The server looks more often at targets whose status is being read.
+    let is_back = async || {
+        office.alarms().await;
+        office.preserves_for(4_321).await.then_some(())
+    };
+    until("the period is back", is_back).await;
 }
 
 /// A machine snapshot with memory is resumed like this.
