@@ -150,6 +150,8 @@ pub(crate) const RETENTION_LISTS_REMEMBERED_MAX: usize = 16_384;
 pub(crate) const RESTORE_CLOCK_STEP_MS: u64 = 60_000;
 /// The pause after reading the list from the state, as a multiple of the time that it took.
 pub(crate) const RETENTION_LIST_REST_FACTOR: u32 = 50;
+/// The time between attempts to replace an unreadable list after an admin has resumed expiry.
+pub(crate) const RETENTION_LIST_WAIVED_SECONDS: u64 = 5;
 /// The coming runs of a schedule in which its longest gap is sought: more than a week of hourly ones.
 pub(crate) const SCHEDULE_GAP_RUNS: usize = 200;
 /// The newest lines about readers that a merge brings back with a lost channel. They are logged in one entry.

@@ -20,7 +20,7 @@ use super::lost_lists::Standing;
 use super::tenure::Tenure;
 use super::{BackupService, inventory, look, mounted};
 use crate::crypt::Recipient;
-use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR};
+use crate::limits::{BACKUP_RETRY_SECONDS, BACKUP_TICK_MS, RETENTION_LIST_REST_FACTOR, RETENTION_LIST_WAIVED_SECONDS};
 use crate::manifest::Signer;
 use crate::retention_list::{Known, Origin, OwnLists, Placement, RetentionList, Subjects, folder, local_path};
 
@@ -79,7 +79,7 @@ struct Destination {
     unconfirmed: Option<u64>,
     /// Otherwise the target's lists are only compared.
     is_stored: bool,
-    /// When its last backup was finished, and how many lost holds it shows. These change with the disk, or when another server writes.
+    /// Changes whenever the target may have another list: when its last backup was finished, and how many lost holds it shows.
     seen: (u64, usize),
 }
 
@@ -88,7 +88,9 @@ impl Destination {
     fn of(look: &look::Look) -> Self {
         let is_stored = !look.backups.is_empty() && (look.has_history || look.unconfirmed.is_none());
         let finished_ms = look.backups.iter().chain(&look.others).map(|one| one.finished_ms).max().unwrap_or(0);
-        Self { unconfirmed: look.unconfirmed, is_stored, seen: (finished_ms, look.holds_lost) }
+        // The original of an unconfirmed restore may store a list at any time.
+        let seen_ms = if look.unconfirmed.is_some() { look.at_ms } else { finished_ms };
+        Self { unconfirmed: look.unconfirmed, is_stored, seen: (seen_ms, look.holds_lost) }
     }
 }
 
@@ -152,11 +154,14 @@ impl BackupService {
         let Some(destination) = look.as_deref().filter(|look| look.error.is_none()).map(Destination::of) else {
             return;
         };
+        let is_waived = self.0.lists.tenure.lock().is_waived;
         let mut attempts = self.0.lists.attempts.lock();
         let last = attempts.get(&target.name);
         let failed = last.and_then(|last| last.failed);
-        let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= BACKUP_RETRY_SECONDS);
         let (role, standing) = (self.role(), last.and_then(|last| last.standing));
+        let is_given_up = is_waived && standing == Some(Standing::Unproven);
+        let rest_seconds = if is_given_up { RETENTION_LIST_WAIVED_SECONDS } else { BACKUP_RETRY_SECONDS };
+        let is_retry_due = failed.is_some_and(|at| at.elapsed().as_secs() >= rest_seconds);
         let is_paused =
             || retention::state(self.0.options.node.projection()).ok().flatten().is_some_and(|state| state.restored);
         let is_due = is_retry_due || standing == Some(Standing::Unapplied) && role.1 && !is_paused();
@@ -221,11 +226,6 @@ impl BackupService {
         self.0.lists.attempts.lock().insert(target.name.clone(), attempt);
         if is_unproven && standing != last {
             self.0.lists.tenure.lock().note_new_doubt();
-            tracing::warn!(
-                target = target.name,
-                "the target's retention list cannot be read, and may be from a lost history. If it is encrypted, set \
-                 backup.drill_key. Otherwise check the holds and periods, and run `holdfast retention run`"
-            );
         }
     }
 
@@ -319,17 +319,20 @@ impl BackupService {
 
     /// The alarms about lists that this node cannot apply.
     pub(super) fn list_alarms(&self, targets: &[BackupTarget]) -> Vec<Alarm> {
+        // A leader soon replaces a list that only a follower does not know.
+        let is_unapplied =
+            |standing| standing == Standing::Unapplied || standing == Standing::Unproven && self.role().1;
         let unapplied =
-            targets.iter().filter(|target| target.enabled && self.standing(&target.name) == Some(Standing::Unapplied));
+            targets.iter().filter(|target| target.enabled && self.standing(&target.name).is_some_and(is_unapplied));
         let alarm = |target: &BackupTarget| Alarm {
             code: "retention_list_unapplied",
             target: Some(target.name.clone()),
             text: format!(
-                "{} has a list of legal holds and erasures from a history that this server has lost, and it could not be applied",
+                "{} has a list of legal holds, erasures and periods that this server may have lost, and it could not be applied",
                 target.name
             ),
             action: "let the active node reach the target and, if backups are encrypted, name the private key in [backup] drill_key and restart it. \
-                     Without the key, repeat the latest holds and erasures by hand, then run `holdfast retention run --confirm`",
+                     Without the key, repeat the latest holds, erasures and longer periods by hand, then run `holdfast retention run --confirm`",
         };
         unapplied.map(alarm).collect()
     }
@@ -338,9 +341,6 @@ impl BackupService {
     #[must_use]
     pub fn is_list_failing(&self, target: &str) -> bool {
         let attempts = self.0.lists.attempts.lock();
-        attempts.get(target).is_some_and(|attempt| {
-            attempt.standing == Some(Standing::Unproven)
-                || attempt.failed.is_some() && !attempt.list.manifest.is_empty()
-        })
+        attempts.get(target).is_some_and(|attempt| attempt.failed.is_some() && !attempt.list.manifest.is_empty())
     }
 }

@@ -101,3 +101,21 @@ async fn a_later_erasure_on_a_running_spare_does_not_reach_the_restored_original
     let erasures = run(&office.server, "--json retention erasures").await;
     assert!(erasures.contains(&other.id) && !erasures.contains(&anna.id), "{erasures}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_spare_gets_a_later_hold_of_the_original() {
+    let office = Office::open().await;
+    office.back_up(false).await;
+    let data = office.place.path().join("spare");
+    restore(&office.folder(), &data).run().await.expect(0);
+    let spare = Server::start(options().data(&data)).await;
+    let tester = office.sign_in(&spare).await;
+    back_up_on(&tester.api, "disk", false).await;
+    run(&office.server, &format!("hold place Case --channel {}", office.channel)).await;
+    let has_hold = async || {
+        // The server looks more often at targets whose status is being read.
+        tester.api.get("/admin/backups").await.expect(200);
+        run(&spare, "hold").await.contains("Case").then_some(())
+    };
+    until("the spare has the hold", has_hold).await;
+}

@@ -254,7 +254,7 @@ async fn a_longer_period_is_not_lost_when_the_log_is_trimmed_before_the_target_r
             office.back_up(true).await;
             office.until_paused("backup_target").await;
             assert_eq!((office.newest_list(), office.complete_from_ms().await), (lost.clone(), None));
-            assert!(office.owner.finding("retention_list_failing").await.is_some());
+            assert!(office.owner.finding("retention_list_unapplied").await.is_some());
         } else {
             office.until_paused("restore").await;
             assert!(office.preserves_for(4_321).await);
@@ -331,7 +331,7 @@ async fn a_later_list_on_another_target_counts_after_a_restore() {
         command.run().await.expect(0);
         office.start().await;
         if is_encrypted {
-            until("the alarm", async || office.owner.finding("retention_list_failing").await).await;
+            until("the alarm", async || office.owner.finding("retention_list_unapplied").await).await;
             assert_eq!(office.newest_list(), later);
             run(&office.server, "retention run --confirm").await;
             for _ in 0..2 {
@@ -360,7 +360,7 @@ async fn a_restored_server_recognizes_an_older_encrypted_list_of_the_original() 
     copy(&usb, &office.folder());
     office.start().await;
     office.until_list_follows(older).await;
-    assert!(office.owner.finding("retention_list_failing").await.is_none());
+    assert!(office.owner.finding("retention_list_unapplied").await.is_none());
 }
 
 #[tokio::test(flavor = "multi_thread")]
